@@ -2,7 +2,7 @@
 // node bullmq.mjs gateway HOST:PORT
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Queue, Worker } from 'bullmq';
+import { FlowProducer, Queue, Worker } from 'bullmq';
 import { check, commandLine, eventually, finish, tell } from './checks.mjs';
 
 const JOBS_OF_A_PHASE = 50;
@@ -19,7 +19,8 @@ const queue = new Queue('jobs', options);
 // If the reply that hands out a job is lost, the job waits for its lock to run out. By default, that takes a minute.
 const stalling = { lockDuration: 1000, stalledInterval: 500, maxStalledCount: 1000 };
 const worker = new Worker('jobs', async job => void run.add(job.id), { ...options, ...stalling, concurrency: 5 });
-[queue, worker].forEach(each => each.on('error', error => errors.push(error)));
+const flows = new FlowProducer(options);
+[queue, worker, flows].forEach(each => each.on('error', error => errors.push(error)));
 
 /** The id makes it harmless that ioredis repeats the command. */
 async function add(jobOptions = {}) {
@@ -33,6 +34,14 @@ async function jobsGoOn() {
     await eventually('new jobs are run', () => run.has(`job${goal}`));
 }
 
+/** A flow is a transaction with scripts. After the first one, ioredis sends only their digests. */
+async function addFlow() {
+    const { job } = await flows.add({ name: 'parent', queueName: 'flows', children: [{ name: 'child', queueName: 'flows' }] });
+    const flow = await flows.getFlow({ id: job.id, queueName: 'flows', prefix: options.prefix });
+    assert.equal(flow.children.length, 1);
+}
+
+await addFlow();
 // These jobs are only in the cluster when their node dies.
 while (added.length < JOBS_OF_A_PHASE) {
     await add({ delay: HOUR_MS });
@@ -51,6 +60,8 @@ await check('jobs are run after their node was killed', async () => {
     await jobsGoOn();
 });
 
+await check('a flow is added on a node that has not seen its scripts', addFlow);
+
 await tell('going on', 'joined');
 await check('jobs are run after a node has joined', jobsGoOn);
 
@@ -67,5 +78,5 @@ await check('all errors come from broken connections', () => {
     assert.deepEqual(errors.filter(error => !HARMLESS.test(error.message)), []);
 });
 
-await Promise.all([worker.close(), queue.close()]);
+await Promise.all([worker.close(), queue.close(), flows.close()]);
 finish();

@@ -3,6 +3,7 @@ package dev.rondo.server;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.group.Group;
@@ -45,6 +46,10 @@ public final class RondoServer implements AutoCloseable {
     /** The port that clients without TLS connect to. If there is none, the port with TLS. */
     public int port() {
         return node.port();
+    }
+
+    CommandTable commands() {
+        return node.commands();
     }
 
     /** Whether the node serves clients and was not told to stop. */

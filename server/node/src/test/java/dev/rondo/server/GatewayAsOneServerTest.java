@@ -26,20 +26,6 @@ class GatewayAsOneServerTest {
     }
 
     @Test
-    void aScriptDoesNotTakeOneNodeForAll() {
-        String refusal = "ERR This command would reach only one node";
-        client.call("MSET", near, "1", far, "1");
-        for (String command : List.of("'keys', '*'", "'scan', 0", "'dbsize'", "'randomkey'", "'flushdb'")) {
-            expectError(refusal, client.call("EVAL", "return redis.call(" + command + ")", "0"));
-        }
-        for (String key : List.of(near, far)) {
-            expectError(refusal, client.call("EVAL", "return redis.call('flushall')", "1", key));
-            assertEquals(List.of(key), client.call("EVAL", "return redis.call('keys', '*')", "1", key));
-        }
-        assertEquals(1L, ask(cluster.near, "EVAL return(redis.call('dbsize')) 0"));
-    }
-
-    @Test
     void aUserWhoDeletesItselfIsDeletedOnAllNodes() {
         ask(cluster.near, "ACL SETUSER setup on >secret ~* +@all");
         ask(cluster.far, "ACL SETUSER setup on >secret ~* +@all");
@@ -48,6 +34,23 @@ class GatewayAsOneServerTest {
         pipeline(client, List.of("ACL DELUSER setup"));
         eventually(() -> ask(cluster.near, "ACL GETUSER setup") == null);
         eventually(() -> ask(cluster.far, "ACL GETUSER setup") == null);
+    }
+
+    @Test
+    void aDeadNodeTakesItsSubscribersButNoScriptAlongAndMissesAChangeLoudly() {
+        String source = "return redis.sha1hex(ARGV[1])";
+        Object sha = client.call("EVAL", source, "1", far, source);
+        try (WireClient listener = WireClient.to(cluster.far.port())) {
+            listener.call("SUBSCRIBE", "news");
+            eventually(() -> client.call("PUBLISH", "news", "x").equals(1L));
+            cluster.far.crash();
+            eventually(() -> client.call("PUBLISH", "news", "x").equals(0L));
+        }
+        client.call("MULTI");
+        client.call("EVALSHA", sha.toString(), "1", far, source);
+        assertEquals(List.of(sha), client.call("EXEC"));
+        String error = expectError("PARTIAL", client.call("CONFIG", "RESETSTAT"));
+        assertTrue(error.contains(" was not reached"), error);
     }
 
     @Test

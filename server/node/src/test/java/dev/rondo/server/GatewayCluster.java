@@ -29,39 +29,62 @@ final class GatewayCluster implements AutoCloseable {
 
     final PlainNode far;
     private final int port = PlainNode.freePort();
+    private final int farPort;
     private final List<WireClient> clients = new ArrayList<>();
     private final String[] common;
     private final String seed;
 
     /** Starts the nodes with directives given as name, value, name, value... */
     GatewayCluster(String... common) {
+        this(0, common);
+    }
+
+    /** The far node has a gateway too. */
+    static GatewayCluster withTwoGateways(String... common) {
+        return new GatewayCluster(PlainNode.freePort(), common);
+    }
+
+    private GatewayCluster(int farPort, String[] common) {
+        this.farPort = farPort;
         this.common = common;
         String[] first = directives("gateway-port", Integer.toString(port));
         seed = "127.0.0.1:" + first[3];
         near = new PlainNode(first);
-        far = join();
+        far = join(farPort);
         if (List.of(common).contains("raft")) { // leaders change one after the other
             eventually(() -> figure(far, "cluster_slots_primary") == KeySlot.SLOTS / 2);
         }
     }
 
-    private String[] directives(String name, String value) {
-        Stream<String> own = Stream.of("io-threads", "1", "rebalance-slots", "16384", name, value);
+    private String[] directives(String... more) {
+        Stream<String> own = Stream.concat(Stream.of("io-threads", "1", "rebalance-slots", "16384"), Stream.of(more));
         return PlainNode.clusterOfOne(Stream.concat(own, Stream.of(common)).toArray(String[]::new));
     }
 
     /** Starts another node, and waits until it serves slots and none moves. The caller closes it. */
     PlainNode join() {
-        PlainNode node = new PlainNode(directives("join", seed));
+        return join(0);
+    }
+
+    private PlainNode join(int gatewayPort) {
+        PlainNode node = new PlainNode(directives("join", seed, "gateway-port", Integer.toString(gatewayPort)));
         eventually(() -> figure(node, "cluster_slots_primary") > 0 && node.isWhole() && near.isWhole());
         return node;
     }
 
     /** A new client of the gateway. */
     WireClient connect() {
-        WireClient client = WireClient.to(port);
+        return connect(port);
+    }
+
+    private WireClient connect(int gatewayPort) {
+        WireClient client = WireClient.to(gatewayPort);
         clients.add(client);
         return client;
+    }
+
+    WireClient connectFar() {
+        return connect(farPort);
     }
 
     /** A new client of the gateway, logged in as a user with these rules on all nodes. */

@@ -131,7 +131,11 @@ class GatewayErrorsTest {
     void adviceNamesNoSettingOfAnotherMode() {
         for (String command : List.of("RENAME", "WATCH")) {
             String advice = expectError("CROSSSLOT", client.call(command, near, far));
-            assertTrue(advice.contains("hash tag") && !advice.contains("cross-slot-transactions"), advice);
+            assertTrue(
+                    advice.contains("hash tag")
+                            && advice.contains("cluster-enabled no")
+                            && !advice.contains("cross-slot-transactions"),
+                    advice);
         }
     }
 
@@ -168,7 +172,8 @@ class GatewayErrorsTest {
                 "SSUBSCRIBE a",
                 "WAIT 0 0",
                 "WAITAOF 0 0 0",
-                "SELECT 1",
+                "SELECT 16",
+                "SWAPDB 0 1",
                 "SCAN x"
             })
     void whatCannotWorkIsRefused(String command) {

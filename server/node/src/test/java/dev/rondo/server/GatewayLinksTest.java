@@ -203,7 +203,7 @@ class GatewayLinksTest {
         String address = " addr=" + limited.address() + " ";
         String forbidden = keyOf(cluster.far, "no");
         expectError("NOPERM", limited.call("GET", forbidden));
-        expectIn(client.call("ACL", "LOG", "1"), address);
+        expectIn(ask(cluster.near, "ACL LOG 1"), address);
 
         expectError("ERR", limited.call("EVAL", "return redis.call('GET', ARGV[1])", "1", far, forbidden));
         expectIn(ask(cluster.far, "ACL LOG 1"), address);
@@ -253,7 +253,7 @@ class GatewayLinksTest {
 
     @Test
     void onlyAGatewayCanSendHeaders() {
-        for (String header : List.of("RONDO-FROM 1 10.0.0.1:1 name L", "RONDO-SLOTS x")) {
+        for (String header : List.of("RONDO-FROM 1 10.0.0.1:1 name L", "RONDO-SLOTS x", "RONDO-DB 1")) {
             expectError("ERR unknown command", client.call(words(header)));
             expectError("ERR unknown command", ask(cluster.far, header));
         }
@@ -292,15 +292,6 @@ class GatewayLinksTest {
             }
             assertTrue(first.isClosedByServer());
         }
-    }
-
-    @Test
-    void monitorThroughTheGatewayShowsOnlyItsNode() {
-        WireClient monitor = cluster.connect();
-        monitor.call("MONITOR");
-        client.call("GET", far);
-        client.call("STRLEN", near);
-        expectIn(monitor.read(), "STRLEN");
     }
 
     @Test

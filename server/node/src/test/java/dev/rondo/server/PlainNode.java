@@ -4,6 +4,7 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,6 +81,10 @@ public final class PlainNode implements AutoCloseable {
     /** A port of the loopback address that nothing listened on a moment ago. */
     public static int freePort() {
         return FreePorts.takeOne();
+    }
+
+    public CommandTable commands() {
+        return server.commands();
     }
 
     public int port() {

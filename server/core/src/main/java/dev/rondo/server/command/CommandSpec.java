@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -86,6 +87,7 @@ public final class CommandSpec {
     private Redaction redaction = arguments -> arguments;
     private @Nullable Routing routing;
     private Predicate<byte[][]> clusterWide = arguments -> false;
+    private Function<byte[][], byte @Nullable []> keyPattern = arguments -> null;
     private @Nullable BlockTimeout blockTimeout;
     private @Nullable Body aofReplay;
     private int id = -1;
@@ -208,9 +210,15 @@ public final class CommandSpec {
         return this;
     }
 
-    /** For a command that goes to all nodes: names the requests that change the whole cluster from any one node. */
+    /** For a command that goes to all nodes: names the requests that concern only the state of the cluster. */
     public CommandSpec clusterWideIf(Predicate<byte[][]> condition) {
         clusterWide = condition;
+        return this;
+    }
+
+    /** For a command on the whole keyspace: sets the function that finds its pattern, or returns null. */
+    public CommandSpec keyPattern(Function<byte[][], byte @Nullable []> finder) {
+        keyPattern = finder;
         return this;
     }
 
@@ -311,6 +319,7 @@ public final class CommandSpec {
         if (routing == null) {
             routing = Routing.impliedBy(this);
         }
+        routing.checkFits(this);
         body = newBody;
         if (keyFinder == null && otherDatabase == null && keySpecs.size() == 1) {
             KeySpec keys = keySpecs.get(0);
@@ -323,7 +332,7 @@ public final class CommandSpec {
 
     /** Ends the declaration of a container. It does nothing without a subcommand. */
     public CommandSpec container() {
-        routing = Routing.LOCAL;
+        routing = Routing.ANY_NODE;
         completeCategories();
         return this;
     }
@@ -555,6 +564,21 @@ public final class CommandSpec {
 
     public Routing routing() {
         return Objects.requireNonNull(routing, "the declaration has not ended");
+    }
+
+    /** Whether the client of a gateway may use the command in a transaction or script, which runs on one node. */
+    public boolean needsOnlyOneNode() {
+        return switch (routing().request()) {
+            case ANY_NODE, SUBSCRIBERS, BY_KEYS, MULTI_SHARD -> true;
+            case CONNECTION -> is(Flag.SELECTS_DATABASE) || is(TransactionRole.UNWATCH);
+            case CLUSTER_STATE, BY_CURSOR, ALL_SHARDS, ALL_NODES, UNSUPPORTED -> false;
+        };
+    }
+
+    /** Whether the {@link #keyPattern} of a request can only match keys of this slot. */
+    public boolean searchesOnly(int slot, byte[][] arguments) {
+        byte[] pattern = keyPattern.apply(arguments);
+        return pattern != null && KeySlot.ofPattern(pattern) == slot;
     }
 
     /** See {@link #clusterWideIf}. */

@@ -9,6 +9,7 @@ public final class Errors {
     /** For writes without a key at the replica port. Writes with keys are redirected. */
     public static final String READ_ONLY_REPLICA = "READONLY You can't write against a read only replica.";
 
+    public static final String NO_SUCH_CLIENT = "ERR No such client";
     public static final String CROSS_SLOT = "CROSSSLOT Keys in request don't hash to the same slot";
     public static final String WATCH_INSIDE_MULTI = "ERR WATCH inside MULTI is not allowed";
     public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";

@@ -14,7 +14,7 @@ public final class Help {
         return CommandSpec.subcommand(container, "help", 2)
                 .flags(Flag.LOADING, Flag.STALE)
                 .acl(categories)
-                .routing(Routing.LOCAL)
+                .routing(Routing.ANY_NODE)
                 .runs(call -> write(call.reply(), container.toUpperCase(Locale.ROOT), text));
     }
 

@@ -3,8 +3,9 @@ package dev.rondo.server.command;
 import java.util.EnumSet;
 
 /**
- * Where a command must run so that a cluster looks like one server, and how several replies become one. The gateway
- * routes by this alone. Most commands need not declare it, because it follows from their tips or their keys.
+ * The scope of a command: where it must run so that a sharded cluster looks like one server, and how several replies
+ * become one. The gateway routes by this alone. No scope lets one node answer in place of the cluster. A command with
+ * keys or a {@code request_policy} tip has the scope that follows from them; every other one must declare it.
  *
  * @param error the reply to an unsupported command; otherwise empty
  * @see <a href="https://redis.io/docs/latest/develop/reference/command-tips/">command tips</a>
@@ -12,15 +13,19 @@ import java.util.EnumSet;
 public record Routing(RequestPolicy request, ResponsePolicy response, String error) {
     /** The nodes that run a command. The last three are values of the tip {@code request_policy}. */
     public enum RequestPolicy {
-        /** The node of the client. The command concerns the connection or this node, or informs the others itself. */
-        LOCAL,
-        /** Any node gives a valid reply. So the command can be part of a transaction that another node runs. */
+        /** The node of the client, because the command concerns nothing but the client's connection. */
+        CONNECTION,
+        /** Any node, because the reply does not depend on what a node has. */
         ANY_NODE,
+        /** The node of the client. Every node has all users, functions and loaded scripts, and passes changes on. */
+        CLUSTER_STATE,
+        /** Any node. Every node passes messages on, and counts the subscribers of the others. */
+        SUBSCRIBERS,
         /** The node that serves the keys. */
         BY_KEYS,
         /** The node that serves the slot of the {@link ScanCursor} in the first argument. */
         BY_CURSOR,
-        /** None: the command makes no sense for a cluster that looks like one server. */
+        /** None: the gateway can't answer the command for the whole cluster. */
         UNSUPPORTED,
         /** The nodes of the keys, with one command for each slot. */
         MULTI_SHARD,
@@ -38,18 +43,33 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
         DEFAULT,
         /** A random reply among those that are not null. */
         RANDOM,
-        /** The text of INFO, with the keys of all nodes. */
+        /** The text of INFO, with the sums of all nodes. */
         INFO,
+        /** The lines of all texts. */
+        LINES,
+        /** The directives that have the same value on all nodes. */
+        COMMON_DIRECTIVES,
+        /** The number of closed clients, or OK if one node has found the client. */
+        KILLED_CLIENTS,
         ALL_SUCCEEDED,
         /** As {@link #ALL_SUCCEEDED}, without the nodes that reply NOTBUSY. */
         ONE_SUCCEEDED,
         AGG_SUM,
-        AGG_LOGICAL_AND
+        AGG_LOGICAL_OR
     }
 
-    public static final Routing LOCAL = of(RequestPolicy.LOCAL);
+    public static final Routing CONNECTION = of(RequestPolicy.CONNECTION);
     public static final Routing ANY_NODE = of(RequestPolicy.ANY_NODE);
+    public static final Routing CLUSTER_STATE = of(RequestPolicy.CLUSTER_STATE);
+    /** As {@link #CLUSTER_STATE}, but all nodes run the command in cluster version 1, which passes no scripts on. */
+    public static final Routing CLUSTER_SCRIPTS =
+            new Routing(RequestPolicy.CLUSTER_STATE, ResponsePolicy.ALL_SUCCEEDED, "");
+
+    public static final Routing SUBSCRIBERS = of(RequestPolicy.SUBSCRIBERS);
     public static final Routing BY_CURSOR = of(RequestPolicy.BY_CURSOR);
+    /** For commands that show or change a single node. */
+    public static final Routing ONE_NODE = unsupported(
+            "ERR This command concerns one node. Send it to the client port of that node, not to a gateway");
     /** For commands that a server without a cluster refuses. */
     public static final Routing CLUSTER_ONLY = unsupported(Errors.CLUSTER_DISABLED);
 
@@ -59,6 +79,10 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
 
     public static Routing allShards(ResponsePolicy response) {
         return new Routing(RequestPolicy.ALL_SHARDS, response, "");
+    }
+
+    public static Routing allNodes(ResponsePolicy response) {
+        return new Routing(RequestPolicy.ALL_NODES, response, "");
     }
 
     public static Routing unsupported(String error) {
@@ -79,6 +103,26 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
             throw undeclared(spec, "multi_shard needs one range of keys from the first argument to the last");
         }
         return new Routing(request, tip(spec, "response_policy:", ResponsePolicy.DEFAULT), "");
+    }
+
+    /**
+     * Compares this scope with the rest of a declaration.
+     *
+     * @throws IllegalArgumentException if the command needs more than the scope has
+     */
+    void checkFits(CommandSpec spec) {
+        boolean usesData = spec.hasKeys() || spec.isWholeKeyspace();
+        boolean fits =
+                switch (request) {
+                    case CONNECTION, ANY_NODE, SUBSCRIBERS -> !usesData && !spec.is(Flag.WRITE);
+                    case CLUSTER_STATE, ALL_NODES -> !usesData;
+                    case BY_KEYS, MULTI_SHARD -> !spec.isWholeKeyspace();
+                    case BY_CURSOR, ALL_SHARDS -> !spec.hasKeys();
+                    case UNSUPPORTED -> true;
+                };
+        if (!fits) {
+            throw undeclared(spec, "it needs more than the scope " + request);
+        }
     }
 
     private static boolean hasOnlyKeyGroups(CommandSpec spec) {

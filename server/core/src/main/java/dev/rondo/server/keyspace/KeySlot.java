@@ -38,6 +38,17 @@ public final class KeySlot {
         return crc16(key, 0, key.length) & (SLOTS - 1);
     }
 
+    /** The slot of all keys that match a glob-style pattern; -1 if they can have several slots. */
+    public static int ofPattern(byte[] pattern) {
+        int literal = 0;
+        while (literal < pattern.length && "*?[\\".indexOf(pattern[literal]) < 0) {
+            literal++;
+        }
+        int open = openingBrace(pattern);
+        int close = open < 0 ? -1 : indexOf(pattern, '}', open + 1);
+        return literal == pattern.length || close > open + 1 && close < literal ? of(pattern) : -1;
+    }
+
     /** The index of the first '{', or -1. Skips eight bytes at a time while none of them is one. */
     private static int openingBrace(byte[] key) {
         int at = 0;

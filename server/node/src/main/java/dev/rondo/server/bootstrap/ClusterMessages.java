@@ -24,7 +24,7 @@ record ClusterMessages(
 
     @Override
     public void published(byte[] channel, byte[] message) {
-        broker.deliver(channel, message);
+        broker.deliverPublished(channel, message);
     }
 
     @Override

@@ -7,6 +7,8 @@ import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.gateway.Topology;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.transport.Purpose;
+import dev.rondo.server.transport.Transport;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +30,18 @@ record GatewayTopology(ClusterService cluster) implements Topology {
     }
 
     @Override
-    public boolean sharesState() {
-        return cluster.version().allows(ClusterVersion.V2);
+    public Collection<Member> knownMembers() {
+        return cluster.known();
+    }
+
+    @Override
+    public Transport transport() {
+        return cluster.transport();
+    }
+
+    @Override
+    public ClusterVersion version() {
+        return cluster.version();
     }
 
     @Override

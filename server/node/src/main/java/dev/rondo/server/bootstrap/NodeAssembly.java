@@ -277,6 +277,10 @@ final class NodeAssembly {
         return stopSequence;
     }
 
+    CommandTable commandTable() {
+        return node().commands();
+    }
+
     Health health() {
         return health;
     }
@@ -461,6 +465,7 @@ final class NodeAssembly {
     /** Lets in the gateways of other nodes, and opens the port of this node's own one if it has one. */
     private void open(ClusterService of, Gateway own, Info info) {
         of.transport().accept(Purpose.GATEWAY, listener.loops(), (caller, link) -> listener.acceptFromNode(link));
+        own.countSubscribers(housekeeping);
         int port = config.get(Config.GATEWAY_PORT);
         if (port > 0) {
             listener.alsoOn(port, own::newHandler);

@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.group.Group;
@@ -103,6 +104,10 @@ public final class NodeLifecycle implements AutoCloseable {
     /** The port that clients without TLS connect to. If there is none, the port with TLS. */
     public int port() {
         return parts.port();
+    }
+
+    public CommandTable commands() {
+        return parts.commandTable();
     }
 
     /** Whether the node serves clients and was not told to stop. */

@@ -495,6 +495,19 @@ public final class Client implements Caller, Receiver {
         proxySession = state;
     }
 
+    /** Whether the present request comes from the client of a gateway, on this node or over a link. */
+    public boolean usesGateway() {
+        return proxySession != null || headers != null;
+    }
+
+    /** Whether the present request comes from that client, directly or through its gateway. */
+    public boolean actsFor(Client other) {
+        return other == this
+                || headers != null
+                        && other.proxySession != null
+                        && headers.address().equals(other.originAddress());
+    }
+
     /** What a gateway has said about the present request; null unless this is the link of a gateway. */
     public @Nullable LinkHeaders headers() {
         return headers;
@@ -525,6 +538,7 @@ public final class Client implements Caller, Receiver {
     }
 
     /** Whether the client is the gateway of a node, which sends the requests of its own clients. */
+    @Override
     public boolean isGateway() {
         return isGateway;
     }

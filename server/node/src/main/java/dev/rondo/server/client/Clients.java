@@ -11,12 +11,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The clients connected to a node, by id. Thread-safe. */
 public final class Clients {
+    /** The clients of gateways have ids from here on. Smaller ids are unique only on their node. */
+    public static final long MIN_GATEWAY_ID = 1L << 40;
+
+    /** A random start keeps the ids of all gateways apart. A double, as in JavaScript, can still hold them. */
+    private final long gatewayIdOffset = ThreadLocalRandom.current().nextLong(MIN_GATEWAY_ID, 1L << 52);
+
     private final Map<Long, Client> byId = new ConcurrentHashMap<>();
     private final AtomicLong nextId = new AtomicLong(1);
     private final Clock clock;
@@ -38,8 +45,16 @@ public final class Clients {
     }
 
     public Client opened(Connection connection) {
+        return add(nextId.getAndIncrement(), connection);
+    }
+
+    public Client openedAtGateway(Connection connection) {
+        return add(gatewayIdOffset + nextId.getAndIncrement(), connection);
+    }
+
+    private Client add(long id, Connection connection) {
         boolean free = !users.isLoginNeeded();
-        Client client = new Client(nextId.getAndIncrement(), connection, clock.nowMs(), users.defaultAccount(), free);
+        Client client = new Client(id, connection, clock.nowMs(), users.defaultAccount(), free);
         connection.authenticated(free);
         byId.put(client.id(), client);
         memory.opened(client);

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code RONDO-FROM turn address name flags} names the client. It ends what the client before has left on the
- *       link: watches, a transaction and a scope.
+ *       link: watches, a transaction, a database and a scope.
+ *   <li>{@code RONDO-DB number} selects a database. Only clients of cluster version 3 can have another one than 0.
  *   <li>{@code RONDO-SLOTS bitmap} sets a {@link SlotScope}.
  * </ul>
  *
@@ -35,6 +36,7 @@ public final class LinkHeaders {
     private static final int MAX_ENDED_TURNS = 1024;
     private static final byte[] FROM = Ascii.bytes("RONDO-FROM");
     private static final byte[] SLOTS = Ascii.bytes("RONDO-SLOTS");
+    private static final byte[] DATABASE = Ascii.bytes("RONDO-DB");
     private static final int TURN = 1;
     private static final int ADDRESS = 2;
     private static final int NAME = 3;
@@ -66,6 +68,11 @@ public final class LinkHeaders {
         return encode(SLOTS, slots.toByteArray());
     }
 
+    /** The encoded header that selects a database. */
+    public static byte[] database(int number) {
+        return encode(DATABASE, Ascii.decimal(number));
+    }
+
     private static byte[] encode(byte[]... words) {
         ReplyWriter writer = new ReplyWriter(128);
         writer.bulks(words);
@@ -76,7 +83,8 @@ public final class LinkHeaders {
 
     /** Whether a node would take this request of a gateway for a header. */
     public static boolean isHeader(byte[][] request) {
-        return isFrom(request) || request.length == 2 && Arrays.equals(request[0], SLOTS);
+        return isFrom(request)
+                || request.length == 2 && (Arrays.equals(request[0], SLOTS) || Arrays.equals(request[0], DATABASE));
     }
 
     private static boolean isFrom(byte[][] request) {
@@ -85,6 +93,10 @@ public final class LinkHeaders {
 
     /** Applies a header to the link that has sent it. No slot may be locked. */
     public static void apply(Client link, byte[][] header) {
+        if (Arrays.equals(header[0], DATABASE)) {
+            link.database((int) Ascii.toLong(header[1]));
+            return;
+        }
         LinkHeaders headers = link.headers();
         if (!isFrom(header)) {
             Objects.requireNonNull(headers).scope = new SlotScope(BitSet.valueOf(header[1]));
@@ -97,6 +109,7 @@ public final class LinkHeaders {
         headers.from = header;
         headers.scope = null;
         headers.isTurnOver = !headers.endedTurns.isEmpty() && headers.endedTurns.contains(headers.turn());
+        link.database(0);
         link.noTouch(headers.has(NO_TOUCH));
         if (link.isWatching() || link.isInTransaction()) {
             link.transaction().close();

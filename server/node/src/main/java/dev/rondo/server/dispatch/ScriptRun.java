@@ -314,8 +314,10 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (request.isOnCopies() && spec.isWholeKeyspace()) {
             return WITH_SEVERAL_SLOTS;
         }
-        if (spec.isWholeKeyspace() && expectsAllNodes(spec)) {
-            return ONE_NODE;
+        if (request.client().usesGateway() && !answersForCluster(spec, command)) {
+            return spec.routing().error().isEmpty()
+                    ? ONE_NODE
+                    : "-" + spec.routing().error();
         }
         if (spec.isWholeKeyspace()
                 && spec.is(Flag.WRITE)
@@ -352,11 +354,11 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     /**
-     * Whether the client takes the cluster for one server. A script with keys comes over a link of the gateway. It may
-     * search its node, because programs find the other keys of a hash tag in this way.
+     * Whether this node alone gives the reply that the whole cluster would give. That includes a search for the other
+     * keys with the script's hash tag.
      */
-    private boolean expectsAllNodes(CommandSpec spec) {
-        return request.client().proxySession() != null || request.client().isGateway() && spec.is(Flag.WRITE);
+    private boolean answersForCluster(CommandSpec spec, byte[][] command) {
+        return spec.needsOnlyOneNode() || home != null && spec.searchesOnly(home.index(), command);
     }
 
     /** Runs a command of a script, or of a transaction with scripts. Returns the error if it can't run, else null. */

@@ -19,6 +19,7 @@ record CrossSlotHint(String commitMode) {
                 + ". Give keys that belong together the same hash tag, as in {user1}:name"
                 + (couldCrossSlots && commitMode.equals("raft")
                         ? ", or set cross-slot-transactions yes on all nodes"
-                        : ""));
+                        : "")
+                + ". Or run a replicated server without shards (cluster-enabled no), which allows any keys");
     }
 }

@@ -16,6 +16,10 @@ final class EncodedReplies {
         return reply.length > 0 && reply[0] == '-';
     }
 
+    static boolean isInteger(byte[] reply) {
+        return reply.length > 0 && reply[0] == ':';
+    }
+
     /** The elements of an array or a similar reply, still encoded. Empty if the reply has none. */
     static List<byte[]> elements(byte[] reply) {
         return slices(reply).stream()
@@ -25,7 +29,7 @@ final class EncodedReplies {
 
     /** As {@link #elements}, without copying them. */
     static List<ByteBuffer> slices(byte[] reply) {
-        if (reply[0] != '*' && reply[0] != '~' && reply[0] != '%' || reply[1] == '-') {
+        if (reply.length == 0 || reply[0] != '*' && reply[0] != '~' && reply[0] != '%' || reply[1] == '-') {
             return List.of();
         }
         List<ByteBuffer> elements = new ArrayList<>();

@@ -1,5 +1,8 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.Identity;
+import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
@@ -7,22 +10,46 @@ import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.proto.SubscriberProtos.CountMessage;
+import dev.rondo.server.transport.Purpose;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The gateway of one node: a port at which the whole cluster looks like one plain server. Every node of a cluster has
  * this object, because it also lets in the gateways of other nodes. Thread-safe.
  */
 public final class Gateway {
+    /** The channels of all other nodes may take this fraction of the heap: 1/32. */
+    private static final int PARTS_OF_HEAP = 32;
+
     private final Topology topology;
     private final NodeParts parts;
     private final GatewayStats stats = new GatewayStats();
     private final KeyspaceEventRelay events;
+    private final SubscriberCounts subscribers;
 
     public Gateway(Topology topology, NodeParts parts) {
         this.topology = topology;
         this.parts = parts;
         this.events = new KeyspaceEventRelay(topology, stats, parts.broker());
+        this.subscribers = new SubscriberCounts(
+                parts.broker(),
+                new OtherNodes(topology),
+                parts.config().get(Config.GATEWAY_PORT) > 0,
+                Runtime.getRuntime().maxMemory() / PARTS_OF_HEAP);
+    }
+
+    /** Begins to exchange the numbers of subscribers with the other nodes. */
+    public void countSubscribers(Housekeeping housekeeping) {
+        parts.broker().remote(subscribers);
+        topology.transport()
+                .receive(
+                        Purpose.SUBSCRIBERS,
+                        (from, message, length) ->
+                                subscribers.received(from, CountMessage.parser().parseFrom(message, 0, length)));
+        housekeeping.every(SubscriberCounts.TICK_MS, subscribers::tick);
     }
 
     /** The subcommands of RONDO for the gateways of other nodes. */
@@ -37,11 +64,33 @@ public final class Gateway {
                 node,
                 new Router(node, topology, stats),
                 events,
+                subscribers,
                 new CrossSlotHint(parts.config().get(Config.COMMIT_MODE)));
     }
 
     /** Adds the section of INFO. */
     public void addTo(Info info) {
         info.add(InfoSection.of("Gateway", stats::write));
+    }
+
+    private record OtherNodes(Topology topology) implements SubscriberCounts.Peers {
+        @Override
+        public Set<Identity> reachable() {
+            return topology.members().stream()
+                    .filter(member -> !member.id().equals(topology.self().id()))
+                    .map(Identity::of)
+                    .collect(Collectors.toSet());
+        }
+
+        @Override
+        public boolean shareCounts() {
+            return topology.version().allows(ClusterVersion.V3);
+        }
+
+        @Override
+        public void send(Identity to, CountMessage message) {
+            byte[] bytes = message.toByteArray();
+            topology.transport().send(to.id(), Purpose.SUBSCRIBERS, bytes, bytes.length);
+        }
     }
 }

@@ -3,12 +3,14 @@ package dev.rondo.server.gateway;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.RequestSlots;
+import dev.rondo.server.client.Transaction;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
@@ -22,6 +24,7 @@ import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,18 +68,27 @@ final class GatewayHandler implements RequestHandler {
     private final Router router;
     private final TransactionForwarder transactions;
     private final KeyspaceEventRelay events;
+    private final SubscriberCounts subscribers;
+    private final ScriptForwarder scripts;
     private final CrossSlotHint crossSlotHint;
     private final boolean redirectsLate;
     private @Nullable PendingReplies batch; // the replies since the last call of hold, if some are still to come
     private long nowMs;
 
-    GatewayHandler(Node node, Router router, KeyspaceEventRelay events, CrossSlotHint crossSlotHint) {
+    GatewayHandler(
+            Node node,
+            Router router,
+            KeyspaceEventRelay events,
+            SubscriberCounts subscribers,
+            CrossSlotHint crossSlotHint) {
         this.local = new Dispatcher(node);
         this.node = node;
         this.commands = node.commands();
         this.routes = node.commands().all().stream().map(Route::of).toArray(Route[]::new);
         this.router = router;
-        this.transactions = new TransactionForwarder(router, crossSlotHint);
+        this.subscribers = subscribers;
+        this.scripts = new ScriptForwarder(node, router);
+        this.transactions = new TransactionForwarder(router, scripts, crossSlotHint);
         this.crossSlotHint = crossSlotHint;
         this.events = events;
         this.redirectsLate = local.redirectsLate();
@@ -86,7 +98,8 @@ final class GatewayHandler implements RequestHandler {
 
     @Override
     public Object opened(Connection connection) {
-        Client client = (Client) local.opened(connection);
+        Client client = node.clients().openedAtGateway(connection);
+        client.home(local);
         client.proxySession(new ProxySession(client, router));
         router.stats().clients.increment();
         return client;
@@ -108,6 +121,11 @@ final class GatewayHandler implements RequestHandler {
     @Override
     public boolean abandon(Connection connection) {
         return local.abandon(connection);
+    }
+
+    @Override
+    public boolean finishesPipelines() {
+        return true;
     }
 
     // ---- replies ----
@@ -213,7 +231,7 @@ final class GatewayHandler implements RequestHandler {
             unwatchIfExec(session, spec);
         } else if (route == Route.BY_KEYS || route == Route.MULTI_SHARD) {
             byKeys(session, spec, route, arguments, reply);
-        } else if (isFirst(session, arguments)) {
+        } else if (isFirst(session, arguments) && isPrepared(session, spec, route, arguments)) {
             client.requested(spec, nowMs);
             inOrder(session, spec, route, arguments, reply);
         }
@@ -239,16 +257,16 @@ final class GatewayHandler implements RequestHandler {
     private Route route(Client client, CommandSpec spec, byte[][] arguments) {
         Route route = routes[spec.id()];
         boolean isListening = client.isSubscribed() && client.protocol() == 2;
-        if (!spec.acceptsArity(arguments.length) || isListening && route != Route.SUBSCRIBE) {
-            return Route.LOCAL; // the dispatcher refuses it, if necessary
+        if (!spec.acceptsArity(arguments.length) || isListening && !spec.is(Flag.ALLOW_SUBSCRIBED)) {
+            return Route.LOCAL; // the dispatcher refuses it
         }
         if (client.isInTransaction() && route != Route.EXEC && route != Route.WATCH && route != Route.UNWATCH) {
-            return spec.isNotQueued() || Route.mayBeQueued(spec) ? Route.LOCAL : Route.UNSUPPORTED;
+            return spec.isNotQueued() || spec.needsOnlyOneNode() ? Route.LOCAL : Route.UNSUPPORTED;
         }
         if (route == Route.ALL_NODES && router.sharesState() && spec.isClusterWide(arguments)) {
             return Route.LOCAL; // each part would be a change of its own, and a late one would undo newer changes
         }
-        return route;
+        return spec.routing().equals(Routing.CLUSTER_SCRIPTS) && !router.sharesState() ? Route.ALL_NODES : route;
     }
 
     /** Whether all earlier requests are answered. Otherwise, this one comes again when they are. */
@@ -257,6 +275,31 @@ final class GatewayHandler implements RequestHandler {
             return true;
         }
         await(session, arguments);
+        return false;
+    }
+
+    /**
+     * Whether this node knows what the request needs. Otherwise it asks the others once, and the request comes again.
+     */
+    private boolean isPrepared(ProxySession session, CommandSpec spec, Route route, byte[][] arguments) {
+        if (session.takePrepared(arguments)) {
+            return true;
+        }
+        Client client = session.client();
+        CompletableFuture<?> preparation =
+                switch (route) {
+                    case PUBSUB -> subscribers.whenKnown();
+                    case EXCLUSIVE -> scripts.fetchUnknown(session, List.of(new Transaction.Queued(spec, arguments)));
+                    case EXEC ->
+                        scripts.fetchUnknown(session, client.transaction().queue());
+                    default -> null;
+                };
+        if (preparation == null || preparation.isDone()) {
+            return true;
+        }
+        session.prepared(arguments);
+        client.connection().suspend();
+        preparation.thenRun(() -> client.connection().retry(arguments));
         return false;
     }
 
@@ -376,7 +419,7 @@ final class GatewayHandler implements RequestHandler {
                     local.request(client.connection(), arguments, reply);
                 }
             }
-            case LOCAL, BY_KEYS, MULTI_SHARD -> {
+            case LOCAL, PUBSUB, BY_KEYS, MULTI_SHARD -> {
                 unwatchIfExec(session, spec);
                 session.invalidateHeader();
                 local.request(client.connection(), arguments, reply);
@@ -407,7 +450,7 @@ final class GatewayHandler implements RequestHandler {
         if (route == Route.ALL_SLOTS) {
             new AllSlotsRequest(session, router, arguments, aggregator, onReply).start();
         } else {
-            new AllNodesRequest(session, router, arguments, aggregator, onReply).start();
+            new AllNodesRequest(session, router, arguments).start(aggregator, onReply);
         }
     }
 
@@ -432,6 +475,10 @@ final class GatewayHandler implements RequestHandler {
         }
         Consumer<byte[]> onReply = crossSlotHint.onCrossSlot(
                 Dispatcher.couldCrossSlots(spec), reserveReply(client, spec, arguments, reply));
+        if (spec.scriptArgument() != CommandSpec.ScriptArgument.NONE) {
+            scripts.forward(session, new Transaction.Queued(spec, arguments), KeySlot.of(keys[0]), onReply);
+            return;
+        }
         boolean blocks = spec.is(Flag.BLOCKING);
         ForwardedRequest request = new ForwardedRequest(
                         session, arguments, KeySlot.of(keys[0]), spec.is(Flag.READONLY), late -> {

@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class KeyspaceEventRelay {
     private static final Logger log = LoggerFactory.getLogger(KeyspaceEventRelay.class);
-    static final List<String> PATTERNS = List.of("__keyspace@*", "__keyevent@*");
     private static final String COMMON_PREFIX = "__key";
     private static final long TICK_MS = 20;
     /** Maximum time for which a client waits for the other nodes. */

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A connection of the gateway to one node, over the transport. It acts for any client: before a request, it
- * names the client, its user and its protocol, if they differ from those of the request before. Confined to one event
- * loop.
+ * names the client, its database, user and protocol, if they differ from those of the request before. Confined to one
+ * event loop.
  */
 final class Link implements Upstream.Events {
     /** Receives replies. */
@@ -75,6 +75,7 @@ final class Link implements Upstream.Events {
     private Upstream upstream;
     private String user = "";
     private int protocol;
+    private int database;
     private byte @Nullable [] origin; // the header that was sent last
     private String reason = ""; // why it has ended
     private boolean isClosedLocally; // by this node
@@ -134,7 +135,12 @@ final class Link implements Upstream.Events {
     void actFor(Client client, byte[] header) {
         if (origin == null || isShared && origin != header) {
             origin = header;
+            database = 0;
             upstream.prefix(header);
+        }
+        if (database != client.database()) {
+            database = client.database();
+            upstream.prefix(LinkHeaders.database(database));
         }
         String name = client.account().name();
         if (protocol != client.protocol() || !user.equals(name)) {

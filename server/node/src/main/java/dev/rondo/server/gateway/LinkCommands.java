@@ -12,10 +12,13 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.pubsub.Subscriber;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.ScriptCache;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The subcommands of RONDO that the gateways of other nodes use. They need no permission, but work only on a
@@ -36,13 +39,14 @@ final class LinkCommands {
                 sub("link", 3, this::link),
                 sub("act", 4, this::act),
                 sub("again", 3, this::again),
+                sub("sources", -3, this::sources),
                 sub("events", 2, this::events));
     }
 
     private static CommandSpec sub(String name, int arity, CommandSpec.Body body) {
         return subcommand("rondo", name, arity)
                 .flags(Flag.NO_AUTH, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.LOADING, Flag.STALE, Flag.FAST)
-                .routing(Routing.LOCAL)
+                .routing(Routing.CONNECTION)
                 .runs(body);
     }
 
@@ -89,10 +93,21 @@ final class LinkCommands {
         call.reply().ok();
     }
 
+    /** RONDO SOURCES digest...: the texts of those scripts that this node knows. */
+    private void sources(Call call) {
+        gateway(call);
+        ScriptCache cache = parts.node().get().scripts().cache();
+        call.reply()
+                .bulks(Stream.of(call.arguments())
+                        .skip(2)
+                        .flatMap(digest -> Stream.ofNullable(cache.source(Ascii.string(digest))))
+                        .toArray(byte[][]::new));
+    }
+
     /** RONDO EVENTS: subscribes to the keyspace events of this node. */
     private void events(Call call) {
         Subscriber subscriber = gateway(call).subscriber(parts.broker());
-        for (String pattern : KeyspaceEventRelay.PATTERNS) {
+        for (String pattern : Broker.EVENT_PATTERNS) {
             subscriber.subscribe(Kind.PATTERN, Ascii.bytes(pattern));
         }
         call.reply().ok();

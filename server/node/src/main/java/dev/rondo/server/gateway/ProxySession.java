@@ -60,6 +60,7 @@ final class ProxySession {
     private @Nullable Runnable whenIdle;
     private @Nullable Link watchLink;
     private byte[] watchedKey = {};
+    private byte @Nullable [][] prepared;
     private int smallRepliesDue;
     private byte @Nullable [] header; // names the client and its turn; null if a new one is due
 
@@ -103,6 +104,18 @@ final class ProxySession {
     /** Runs an action when all requests have been answered; null for none. */
     void whenIdle(@Nullable Runnable action) {
         whenIdle = action;
+    }
+
+    /** Notes the request that will come again after the gateway has asked other nodes for what it needs. */
+    void prepared(byte[][] request) {
+        prepared = request;
+    }
+
+    /** Whether this is the {@linkplain #prepared(byte[][]) noted} request. Forgets the note. */
+    boolean takePrepared(byte[][] request) {
+        boolean isPrepared = prepared == request;
+        prepared = null;
+        return isPrepared;
     }
 
     /** The probable size of the next reply: that of the largest one in the recent past. */

@@ -6,15 +6,16 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.PartialErrors;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Makes one reply of the replies to the parts of a command. Pure functions.
@@ -23,8 +24,7 @@ import java.util.stream.Stream;
  */
 record ReplyAggregator(ResponsePolicy policy, boolean isWrite) {
     private static final byte[] NOT_BUSY = ForwardedRequest.error(Errors.NOT_BUSY);
-    private static final String KEYSPACE = "# Keyspace\r\n";
-    private static final Pattern KEYS = Pattern.compile("db0:keys=(\\d+),expires=(\\d+),avg_ttl=(\\d+)([^\r]*)\r\n");
+    private static final byte[] NO_SUCH_CLIENT = ForwardedRequest.error(Errors.NO_SUCH_CLIENT);
 
     static ReplyAggregator of(CommandSpec spec) {
         return new ReplyAggregator(spec.routing().response(), spec.is(Flag.WRITE));
@@ -32,21 +32,28 @@ record ReplyAggregator(ResponsePolicy policy, boolean isWrite) {
 
     /** Whether the parts change keys or the state of nodes. */
     boolean changesState() {
-        return isWrite || policy == ResponsePolicy.ALL_SUCCEEDED || policy == ResponsePolicy.ONE_SUCCEEDED;
+        return isWrite || policy == ResponsePolicy.ALL_SUCCEEDED || skipsNodes();
+    }
+
+    /** Whether the command can find nothing to do on some nodes. */
+    private boolean skipsNodes() {
+        return policy == ResponsePolicy.ONE_SUCCEEDED || policy == ResponsePolicy.KILLED_CLIENTS;
     }
 
     /**
      * Merges replies. An error of any part is an error of the whole. It looks like a refusal only if no part has
      * changed anything.
+     *
+     * @param request the arguments of the command, if the policy needs them
      */
-    byte[] aggregate(List<byte[]> all) {
-        List<byte[]> replies = policy == ResponsePolicy.ONE_SUCCEEDED ? ofBusyNodes(all) : all;
+    byte[] aggregate(List<byte[]> all, byte[]... request) {
+        List<byte[]> replies = skipsNodes() ? ofConcernedNodes(all) : all;
         List<String> errors = replies.stream()
                 .filter(EncodedReplies::isError)
                 .map(ForwardedRequest::text)
                 .toList();
         if (errors.isEmpty()) {
-            return ofSuccesses(replies);
+            return ofSuccesses(replies, request);
         }
         String error =
                 errors.stream().filter(PartialErrors::admitsChanges).findFirst().orElse(errors.get(0));
@@ -55,44 +62,54 @@ record ReplyAggregator(ResponsePolicy policy, boolean isWrite) {
     }
 
     private boolean showsChange(byte[] reply) {
-        return !EncodedReplies.isError(reply) && (policy != ResponsePolicy.AGG_SUM || EncodedReplies.number(reply) > 0);
+        return !EncodedReplies.isError(reply) && (!EncodedReplies.isInteger(reply) || EncodedReplies.number(reply) > 0);
     }
 
-    private static List<byte[]> ofBusyNodes(List<byte[]> replies) {
-        List<byte[]> busy = replies.stream()
-                .filter(reply -> !Arrays.equals(reply, NOT_BUSY))
+    private static List<byte[]> ofConcernedNodes(List<byte[]> replies) {
+        List<byte[]> concerned = replies.stream()
+                .filter(reply -> !Arrays.equals(reply, NOT_BUSY) && !Arrays.equals(reply, NO_SUCH_CLIENT))
                 .toList();
-        return busy.isEmpty() ? replies : busy;
+        return concerned.isEmpty() ? replies : concerned;
     }
 
-    private byte[] ofSuccesses(List<byte[]> replies) {
+    private byte[] ofSuccesses(List<byte[]> replies, byte[][] request) {
+        byte[] first = replies.get(0);
         return switch (policy) {
-            case ALL_SUCCEEDED, ONE_SUCCEEDED -> replies.get(0);
-            case AGG_SUM ->
-                EncodedReplies.integer(
-                        replies.stream().mapToLong(EncodedReplies::number).sum());
-            case AGG_LOGICAL_AND -> logicalAnd(replies);
+            case ALL_SUCCEEDED, ONE_SUCCEEDED -> first;
+            case AGG_SUM -> sum(replies);
+            case KILLED_CLIENTS -> EncodedReplies.isInteger(first) ? sum(replies) : first;
+            case AGG_LOGICAL_OR -> logicalOr(replies);
             case DEFAULT -> concatenation(replies);
             case RANDOM -> random(replies);
-            case INFO -> info(replies);
+            case COMMON_DIRECTIVES -> commonDirectives(replies, request);
+            case LINES -> EncodedReplies.withText(first, Ascii.bytes(String.join("", texts(replies))));
+            case INFO -> EncodedReplies.withText(first, Ascii.bytes(InfoAggregator.merge(texts(replies))));
         };
     }
 
-    /** For arrays of the same length with 0 and 1: 1 where all nodes say so. */
-    private static byte[] logicalAnd(List<byte[]> replies) {
-        List<List<byte[]>> columns =
-                replies.stream().map(EncodedReplies::elements).toList();
-        List<byte[]> least = new ArrayList<>(columns.get(0));
-        for (int i = 0; i < least.size(); i++) {
-            int at = i;
-            least.set(
-                    i,
-                    EncodedReplies.integer(columns.stream()
-                            .mapToLong(column -> EncodedReplies.number(column.get(at)))
-                            .min()
-                            .orElse(0)));
+    private static List<String> texts(List<byte[]> replies) {
+        return replies.stream()
+                .map(reply -> Ascii.string(EncodedReplies.text(reply)))
+                .toList();
+    }
+
+    private static byte[] sum(List<byte[]> replies) {
+        return EncodedReplies.integer(
+                replies.stream().mapToLong(EncodedReplies::number).sum());
+    }
+
+    /** For arrays of the same length with 0 and 1: 1 where any node says so. */
+    private static byte[] logicalOr(List<byte[]> replies) {
+        List<byte[]> merged = new ArrayList<>(EncodedReplies.elements(replies.get(0)));
+        for (byte[] reply : replies) {
+            List<byte[]> flags = EncodedReplies.elements(reply);
+            for (int i = 0; i < merged.size(); i++) {
+                if (EncodedReplies.number(flags.get(i)) == 1) {
+                    merged.set(i, flags.get(i));
+                }
+            }
         }
-        return EncodedReplies.array(least);
+        return EncodedReplies.array(merged);
     }
 
     private static byte[] concatenation(List<byte[]> replies) {
@@ -111,34 +128,29 @@ record ReplyAggregator(ResponsePolicy policy, boolean isWrite) {
                 : present.get(ThreadLocalRandom.current().nextInt(present.size()));
     }
 
-    /** The first text as if its node were a plain server, with the keys of all nodes. */
-    private static byte[] info(List<byte[]> replies) {
-        String text = Ascii.string(EncodedReplies.text(replies.get(0)))
-                .replace("redis_mode:cluster", "redis_mode:standalone")
-                .replaceAll("connected_slaves:\\d+", "connected_slaves:0")
-                .replaceAll("slave\\d+:[^\r]*\r\n", "")
-                .replaceAll("# Cluster\r\n[^#]*(?=\r\n#|$)", "# Cluster\r\ncluster_enabled:0\r\n");
-        String keys = allKeys(replies.stream().map(reply -> Ascii.string(EncodedReplies.text(reply))));
-        text = text.replaceAll("db0:[^\r]*\r\n", "").replace(KEYSPACE, KEYSPACE + keys);
-        return EncodedReplies.withText(replies.get(0), Ascii.bytes(text));
-    }
-
-    private static String allKeys(Stream<String> texts) {
-        List<Matcher> nodes = texts.map(KEYS::matcher).filter(Matcher::find).toList();
-        long keys = sum(nodes, 1);
-        long expires = sum(nodes, 2);
-        long ttlMs = nodes.stream()
-                .mapToLong(node -> Long.parseLong(node.group(2)) * Long.parseLong(node.group(3)))
-                .sum();
-        return keys == 0
-                ? ""
-                : "db0:keys=" + keys + ",expires=" + expires + ",avg_ttl=" + (expires == 0 ? 0 : ttlMs / expires)
-                        + nodes.stream().limit(1).map(node -> node.group(4)).collect(Collectors.joining()) + "\r\n";
-    }
-
-    private static long sum(List<Matcher> nodes, int group) {
-        return nodes.stream()
-                .mapToLong(node -> Long.parseLong(node.group(group)))
-                .sum();
+    /** The cluster has no value for a directive that differs. A pattern does not match it, and its name is an error. */
+    private static byte[] commonDirectives(List<byte[]> replies, byte[][] request) {
+        Map<String, Set<String>> values = new LinkedHashMap<>();
+        for (byte[] reply : replies) {
+            List<String> words = texts(EncodedReplies.elements(reply));
+            for (int i = 0; i < words.size(); i += 2) {
+                values.computeIfAbsent(words.get(i), name -> new HashSet<>()).add(words.get(i + 1));
+            }
+        }
+        for (byte[] name : request) {
+            if (values.getOrDefault(Ascii.string(name), Set.of()).size() > 1) {
+                return ForwardedRequest.error("ERR The nodes have different values for '" + Ascii.string(name)
+                        + "'. Ask each at its client port");
+            }
+        }
+        values.values().removeIf(distinct -> distinct.size() > 1);
+        ReplyWriter common = new ReplyWriter();
+        common.resp3(replies.get(0)[0] == '%');
+        common.map(values.size());
+        values.forEach((name, value) -> {
+            common.bulk(Ascii.bytes(name));
+            common.bulk(Ascii.bytes(value.iterator().next()));
+        });
+        return common.toByteArray();
     }
 }

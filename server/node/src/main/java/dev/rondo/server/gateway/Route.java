@@ -3,12 +3,13 @@ package dev.rondo.server.gateway;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.command.Routing.RequestPolicy;
 
 /** Where the gateway runs a command. This follows from the declaration of the command alone. */
 enum Route {
-    /** On this node, whatever the command does. */
+    /** On this node, which has all that the command needs. */
     LOCAL,
+    /** On this node, as soon as it knows the subscribers of the others. */
+    PUBSUB,
     /** On the node of its keys. */
     BY_KEYS,
     /** As {@link #BY_KEYS}, on an exclusive link: it can take long, or depends on the connection. */
@@ -38,7 +39,9 @@ enum Route {
 
     private static Route byPolicy(CommandSpec spec) {
         return switch (spec.routing().request()) {
-            case LOCAL, ANY_NODE -> subscribes(spec) ? SUBSCRIBE : LOCAL;
+            case CONNECTION -> subscribes(spec) ? SUBSCRIBE : LOCAL;
+            case ANY_NODE, CLUSTER_STATE -> LOCAL;
+            case SUBSCRIBERS -> spec.channelUse() == ChannelUse.PUBLISH ? LOCAL : PUBSUB;
             case BY_KEYS -> mayTakeLong(spec) ? EXCLUSIVE : BY_KEYS;
             case BY_CURSOR -> SCAN;
             case MULTI_SHARD -> MULTI_SHARD;
@@ -54,10 +57,5 @@ enum Route {
 
     private static boolean mayTakeLong(CommandSpec spec) {
         return spec.is(Flag.BLOCKING) || spec.is(Flag.NETWORK_IO) || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
-    }
-
-    /** Whether a command can be queued in a transaction, which another node may run. */
-    static boolean mayBeQueued(CommandSpec spec) {
-        return spec.hasKeys() && !spec.isOnShardChannels() || spec.routing().request() == RequestPolicy.ANY_NODE;
     }
 }

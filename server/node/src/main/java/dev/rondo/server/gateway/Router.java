@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -12,6 +13,7 @@ import dev.rondo.server.net.Connection;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -83,8 +85,13 @@ final class Router {
         return topology.members();
     }
 
+    Collection<Member> knownMembers() {
+        return topology.knownMembers();
+    }
+
+    /** Whether nodes pass changes of settings and scripts on to all others. */
     boolean sharesState() {
-        return topology.sharesState();
+        return topology.version().allows(ClusterVersion.V2);
     }
 
     // ---- who serves a slot ----

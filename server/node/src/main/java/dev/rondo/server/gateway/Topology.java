@@ -1,7 +1,10 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Member;
 import dev.rondo.server.net.ChannelOpener;
+import dev.rondo.server.transport.Transport;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +19,12 @@ public interface Topology {
     /** The nodes that this one reaches, itself included. */
     List<Member> members();
 
-    /** Whether nodes pass changes of settings on to all others. Those of cluster version 1 do not. */
-    boolean sharesState();
+    /** All members, also those that are down or cut off. */
+    Collection<Member> knownMembers();
+
+    ClusterVersion version();
+
+    Transport transport();
 
     /** Opens authenticated channels to a node, which can be this one. */
     ChannelOpener transportTo(Member member);

@@ -3,8 +3,10 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Transaction;
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
@@ -25,10 +27,12 @@ final class TransactionForwarder {
     private static final byte[] UNWATCH = Ascii.bytes("UNWATCH");
 
     private final Router router;
+    private final ScriptForwarder scripts;
     private final CrossSlotHint crossSlotHint;
 
-    TransactionForwarder(Router router, CrossSlotHint crossSlotHint) {
+    TransactionForwarder(Router router, ScriptForwarder scripts, CrossSlotHint crossSlotHint) {
         this.router = router;
+        this.scripts = scripts;
         this.crossSlotHint = crossSlotHint;
     }
 
@@ -113,14 +117,21 @@ final class TransactionForwarder {
     void exec(ProxySession session, byte[][] arguments, Consumer<byte[]> toClient) {
         Client client = session.client();
         Transaction transaction = client.transaction();
-        Consumer<byte[]> onReply = crossSlotHint.onCrossSlot(Dispatcher.couldCrossSlots(transaction), toClient);
+        List<Transaction.Queued> queue = transaction.queue();
+        boolean leavesState = transaction.runsOn() != CommandSpec.RunsOn.EVENT_LOOP
+                || queue.stream().anyMatch(queued -> queued.spec().is(Flag.SELECTS_DATABASE));
+        Consumer<byte[]> onReply = crossSlotHint.onCrossSlot(Dispatcher.couldCrossSlots(transaction), reply -> {
+            if (leavesState) {
+                adoptState(client, queue, reply);
+            }
+            toClient.accept(reply);
+        });
         List<Integer> slots = transaction.slots();
         int slot = slots.isEmpty() ? NONE : slots.get(0);
         boolean crossesSlots = slots.size() > 1;
-        boolean takesLong = transaction.runsOn() != CommandSpec.RunsOn.EVENT_LOOP || crossesSlots;
         List<byte[][]> commands = new ArrayList<>();
         commands.add(new byte[][] {MULTI});
-        transaction.queue().forEach(queued -> commands.add(queued.arguments()));
+        commands.addAll(scripts.withSources(client, queue));
         ForwardedRequest request =
                 new ForwardedRequest(session, arguments, slot, !transaction.writes(), onReply).precededBy(commands);
         transaction.close();
@@ -134,7 +145,19 @@ final class TransactionForwarder {
         if (watchLink != null) {
             execWatched(session, request, watchLink, slot, onReply);
         } else {
-            session.submit(takesLong ? request.exclusive() : request);
+            session.submit(leavesState || crossesSlots ? request.exclusive() : request);
+        }
+    }
+
+    /** Takes over what a transaction has left on its link and node: the selected database, and scripts. */
+    private void adoptState(Client client, List<Transaction.Queued> queue, byte[] reply) {
+        List<byte[]> replies = EncodedReplies.elements(reply);
+        for (int i = 0; i < replies.size(); i++) {
+            Transaction.Queued command = queue.get(i);
+            scripts.remember(command, replies.get(i));
+            if (command.spec().is(Flag.SELECTS_DATABASE) && !EncodedReplies.isError(replies.get(i))) {
+                client.database(Arguments.toInt(command.arguments()[1]));
+            }
         }
     }
 

@@ -107,14 +107,14 @@ final class ClientInput {
         } else {
             read = mustWait() ? (readsAhead() || collectsPipeline()) && !isFull() : waiting.isEmpty();
         }
-        if (channel.config().isAutoRead() != read) {
+        if (channel.config().isAutoRead() != read && channel.isActive()) {
             channel.config().setAutoRead(read);
         }
     }
 
     /** Whether no request may be processed now. */
     boolean mustWait() {
-        return connection.isSuspended() || !channel.isWritable();
+        return connection.isSuspended() || !output.hasRoom();
     }
 
     /**

@@ -35,6 +35,7 @@ final class ClientOutput {
     private final Runnable whenChunkLeft;
     private final HeldOutput held;
     private boolean chunkUnderWay;
+    private boolean discards;
     private volatile long chunkSentAtNs = System.nanoTime();
     private volatile OutputLimit limit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
@@ -55,7 +56,7 @@ final class ClientOutput {
      * @return false if nothing was written, because the replies are large or other output waits
      */
     boolean tryWrite(ReplyWriter reply) {
-        if (reply.size() > MAX_DIRECT_BYTES || reply.hasReferences() || !held.isEmpty() || !isKeepingUp()) {
+        if (discards || reply.size() > MAX_DIRECT_BYTES || reply.hasReferences() || !held.isEmpty() || !isKeepingUp()) {
             return false;
         }
         stats.sent(reply.size());
@@ -71,7 +72,19 @@ final class ClientOutput {
     }
 
     void flush() {
-        context.flush();
+        if (!discards) {
+            context.flush();
+        }
+    }
+
+    /** Called when the socket has closed. Replies still wait for their turn, and are then dropped. */
+    void discardFromNow() {
+        discards = true;
+    }
+
+    /** Whether so little output waits that further requests may run. */
+    boolean hasRoom() {
+        return discards ? held.bytes() <= SPILL_BYTES : context.channel().isWritable();
     }
 
     /** Adds replies that {@link #release} sends once their hold is settled. */
@@ -86,6 +99,10 @@ final class ClientOutput {
 
     /** Sends the held output that may leave now, as far as the client takes it. */
     void release() {
+        if (discards) {
+            held.discardSettled();
+            return;
+        }
         for (int chunks = 1; !chunkUnderWay && context.channel().isActive(); chunks++) {
             ByteBuf chunk = held.next(context.alloc()::ioBuffer);
             if (chunk == null) {

@@ -44,6 +44,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     private static final long UNTIL_SENT = Long.MAX_VALUE;
 
+    private enum Phase {
+        CONNECTED,
+        /** The socket has closed, but the requests that were read still run. */
+        ORPHANED,
+        ENDED
+    }
+
     private final EventLoopContext worker;
     private final Listener listener;
     private final ClientActivity activity = new ClientActivity();
@@ -61,6 +68,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private long holdsOfPipeline; // so many holds must be released before that; UNTIL_SENT during a batch
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
     private volatile boolean closing;
+    private volatile boolean isAborted; // this node closes it, and does not wait for its requests
+    private volatile Phase phase = Phase.CONNECTED;
     private boolean usesTls;
     private String remoteAddress = "?:0";
     private String localAddress = "?:0";
@@ -202,18 +211,40 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
-        if (session != null) {
-            long lostBytes = input.waitingBytes();
-            if (!closing && !suspended && lostBytes > 0) {
-                listener.warnings.lostRequests.happened(
-                        remoteAddress + ", " + lostBytes + " bytes of requests did not run");
-            }
-            closing = true;
-            input.clear();
-            output.clear();
-            listener.closed(this);
-            giveUpRequest();
-            worker.handler.closed(this);
+        if (session == null) {
+            return;
+        }
+        if (isAborted || !worker.handler.finishesPipelines() || ctx.executor().isShuttingDown()) {
+            end();
+        } else {
+            phase = Phase.ORPHANED;
+            input.end();
+            output.discardFromNow();
+            runOrClose(this::continueReading);
+            runOrClose(this::releaseHeld);
+        }
+    }
+
+    private void end() {
+        long lostBytes = input.waitingBytes();
+        if (!closing && !suspended && lostBytes > 0) {
+            listener.warnings.lostRequests.happened(
+                    remoteAddress + ", " + lostBytes + " bytes of requests did not run");
+        }
+        closing = true;
+        phase = Phase.ENDED;
+        input.clear();
+        output.clear();
+        listener.closed(this);
+        giveUpRequest();
+        worker.handler.closed(this);
+    }
+
+    private void closeNow() {
+        if (phase == Phase.ORPHANED) {
+            end();
+        } else {
+            context.close();
         }
     }
 
@@ -291,6 +322,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         enforceOutputLimit();
         if (closing && !processing && !output.hasHeld()) {
             closeWhenSent();
+        } else if (phase == Phase.ORPHANED && !closing && !input.mustWait()) {
+            execute(this::continueReading); // no socket reports that there is room again
         }
     }
 
@@ -524,11 +557,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Closes the connection because its output takes too much memory. Counts and logs this. Event loop only. */
     public void closeOverLimit(long pendingBytes) {
         closing = true;
+        isAborted = true;
         listener.stats().outputLimitDisconnections.increment();
         listener.warnings.outputLimit.happened(remoteAddress + ", " + pendingBytes + " bytes of output unread");
         output.pushes.clear();
         // Deferred, since this call may come from the middle of a request.
-        loop().execute(context::close);
+        loop().execute(this::closeNow);
     }
 
     /** Closes the connection once the replies written so far are sent. Later requests are ignored. */
@@ -540,6 +574,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     void closeWhenSent() {
+        if (phase == Phase.ORPHANED) {
+            if (!output.hasHeld()) {
+                close();
+            }
+            return;
+        }
         if (input.isCutOff() && context.pipeline().get(LingeringClose.class) == null) {
             context.pipeline().addFirst(new LingeringClose()); // the client does not expect the end, and may send more
         }
@@ -567,8 +607,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection at once. Any thread may call it. */
     public void close() {
+        isAborted = true;
         closing = true; // stops all other work for the client
-        loop().execute(context::close);
+        loop().execute(this::closeNow);
     }
 
     /** Closes the connection at once because of what the client has sent. Counts and logs this. */
@@ -615,9 +656,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         context.channel().closeFuture().addListener(closed -> action.run());
     }
 
-    /** Whether the socket is open. */
+    /** Whether the socket is open, or the last requests {@linkplain RequestHandler#finishesPipelines still run}. */
     public boolean isOpen() {
-        return context.channel().isActive();
+        return context.channel().isActive() || phase != Phase.ENDED && !isAborted && worker.handler.finishesPipelines();
     }
 
     @Override
@@ -636,10 +677,14 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (cause instanceof Error) {
             closing = true; // input may be lost, and closing can fail for lack of memory
         }
-        ctx.close(); // first, since there may be no memory left for logging
         if (cause instanceof IOException || cause.getCause() instanceof SSLException) {
+            ctx.close();
             log.debug("Connection to {} failed: {}", remoteAddress, cause.toString());
-        } else if (cause instanceof Exception) {
+            return;
+        }
+        isAborted = true;
+        closeNow(); // first, since there may be no memory left for logging
+        if (cause instanceof Exception) {
             listener.warnings.unexpected.happened(remoteAddress, cause);
         } else {
             Guard.tell(log, "Closing a connection after an unexpected error", cause);

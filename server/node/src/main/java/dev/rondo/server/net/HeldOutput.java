@@ -143,6 +143,17 @@ final class HeldOutput {
         }
     }
 
+    /** Drops all output that may leave. */
+    void discardSettled() {
+        for (Part first = parts.peek(); first != null && first.mayLeave(); first = parts.peek()) {
+            if (first.hold == null) {
+                removeFirst();
+            } else {
+                unfold(first.hold);
+            }
+        }
+    }
+
     /** Replaces the first part, which is settled, with its bytes. */
     private void unfold(Hold hold) {
         removeFirst();

@@ -50,6 +50,14 @@ public interface RequestHandler {
         return true;
     }
 
+    /**
+     * Whether the requests that were read still run after their client has broken the connection. Redis has run them
+     * by then, but a handler that waits for other nodes has not.
+     */
+    default boolean finishesPipelines() {
+        return false;
+    }
+
     /** Called when the connection has ended. */
     void closed(Connection connection);
 }

@@ -3,8 +3,10 @@ package dev.rondo.server.pubsub;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -18,13 +20,25 @@ import org.jspecify.annotations.Nullable;
  * queue, and the output limit bounds it.
  */
 public final class Broker implements KeyspaceEvents.Channels {
+    /** With these patterns, gateways fetch the keyspace events of this node. */
+    public static final List<String> EVENT_PATTERNS = List.of("__keyspace@*", "__keyevent@*");
+
     private final Topics channels = new Topics();
     private final Topics patterns = new Topics();
     private final AtomicReferenceArray<@Nullable Topics> shards = new AtomicReferenceArray<>(KeySlot.SLOTS);
     private final Relay relay;
+    private volatile RemoteSubscribers remote = RemoteSubscribers.NONE;
 
     public Broker(Relay relay) {
         this.relay = relay;
+    }
+
+    public RemoteSubscribers remote() {
+        return remote;
+    }
+
+    public void remote(RemoteSubscribers ofCluster) {
+        remote = ofCluster;
     }
 
     /** Creates the subscription state of a client. */
@@ -53,7 +67,7 @@ public final class Broker implements KeyspaceEvents.Channels {
 
     /** Publishes a message of a client of this node. Returns the number of receivers on this node. */
     public int publish(byte[] channel, byte[] message) {
-        int receivers = deliver(channel, message);
+        int receivers = deliverPublished(channel, message);
         relay.publish(channel, message);
         return receivers;
     }
@@ -70,7 +84,12 @@ public final class Broker implements KeyspaceEvents.Channels {
         return channels.isEmpty() && patterns.isEmpty();
     }
 
-    /** Delivers a message from this or another node to the receivers on this node. */
+    /** Delivers a message from this or another node to the clients of this node. Other gateways get their own copy. */
+    public int deliverPublished(byte[] channel, byte[] message) {
+        return deliver(channel, message, receiver -> !receiver.isGateway());
+    }
+
+    /** Delivers a keyspace event of this node. */
     @Override
     public int deliver(byte[] channel, byte[] message) {
         return deliver(channel, message, receiver -> true);
@@ -142,9 +161,20 @@ public final class Broker implements KeyspaceEvents.Channels {
 
     // ---- subscribers ----
 
-    /** The number of subscribers of a channel or shard channel on this node. */
-    public int subscribers(Kind kind, byte[] channel) {
-        return topics(kind, channel).of(new Key(channel)).size();
+    /** The number of clients of this node that have subscribed to a name. */
+    public int subscribers(Kind kind, byte[] name) {
+        Set<Subscription> all = topics(kind, name).of(new Key(name));
+        boolean mayHaveGateways = kind == Kind.PATTERN && EVENT_PATTERNS.contains(Ascii.string(name));
+        return mayHaveGateways
+                ? (int) all.stream()
+                        .filter(each -> !each.receiver().isGateway())
+                        .count()
+                : all.size();
+    }
+
+    /** Walks through the channels or the patterns without a copy. It misses none that keeps a subscriber meanwhile. */
+    public Iterator<Key> walk(Kind kind) {
+        return (kind == Kind.PATTERN ? patterns : channels).names().iterator();
     }
 
     /** The channels, patterns or shard channels that have subscribers on this node. */

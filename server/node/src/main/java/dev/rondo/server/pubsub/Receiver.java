@@ -24,6 +24,11 @@ public interface Receiver {
         return false;
     }
 
+    /** Whether this is no client, but a gateway that fetches keyspace events. */
+    default boolean isGateway() {
+        return false;
+    }
+
     /** Runs {@code task} later, on the client's event loop. Any thread may call it. */
     void execute(Runnable task);
 

@@ -40,6 +40,7 @@ public final class Subscriber {
             nameBytes += bytes.length + subscription.patternBytes();
             tell();
             broker.topics(kind, bytes).add(name, subscription);
+            broker.remote().changed(kind, name);
         }
     }
 
@@ -52,6 +53,7 @@ public final class Subscriber {
         }
         subscription.end();
         broker.topics(kind, bytes).remove(name, subscription);
+        broker.remote().changed(kind, name);
         nameBytes -= bytes.length + subscription.patternBytes();
         tell();
         return true;

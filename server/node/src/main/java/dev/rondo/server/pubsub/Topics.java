@@ -37,6 +37,11 @@ final class Topics {
         return byName.getOrDefault(name, Set.of());
     }
 
+    /** A view that lacks no name which stays while it is read. */
+    Set<Key> names() {
+        return byName.keySet();
+    }
+
     int size() {
         return byName.size();
     }

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param habits how the last run behaved
  */
 public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, Prototype code, Habits habits) {
+    public static final int SHA1_CHARS = 40;
+    /** The beginning of the message for a syntax error. */
+    public static final String COMPILE_ERROR = "Error compiling script (new function): ";
+
     private static final String NAME = "@user_script";
 
     /** Compiles a script. */
@@ -30,7 +34,7 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
                     Prototype.compile(body, shebang == null ? 0 : shebang.end(), NAME),
                     new Habits());
         } catch (SyntaxError e) {
-            throw new ScriptException("Error compiling script (new function): " + e.getMessage());
+            throw new ScriptException(COMPILE_ERROR + e.getMessage());
         }
     }
 

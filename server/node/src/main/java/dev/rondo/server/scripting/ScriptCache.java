@@ -4,6 +4,7 @@ import dev.rondo.lua.MemoryGauge;
 import dev.rondo.server.encoding.HashTable;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptCache {
     /** Maximum number of scripts from EVAL, as in Redis 7.4. */
-    private static final int MAX_EVALUATED = 500;
+    public static final int MAX_EVALUATED = 500;
 
     /** All scripts from EVAL together may use this fraction of the heap: 1/64. */
     private static final int PARTS_OF_HEAP = 64;
@@ -39,6 +40,7 @@ public final class ScriptCache {
     /** All scripts by their text, for lookups without a digest. */
     private final HashTable<Cached> byText = new HashTable<>();
 
+    private final ScriptSources sources;
     private long loadedBytes;
     private long evaluatedBytes;
     private long evicted;
@@ -52,6 +54,7 @@ public final class ScriptCache {
      */
     ScriptCache(long maxEvaluatedBytes) {
         this.maxEvaluatedBytes = maxEvaluatedBytes;
+        this.sources = new ScriptSources(maxEvaluatedBytes);
     }
 
     /** Returns the script with a digest, ignoring case; null if it is unknown. */
@@ -139,8 +142,29 @@ public final class ScriptCache {
         }
     }
 
+    /** Keeps the text of a script that another node has run, without compiling it. */
+    public void keepSource(byte[] body) {
+        String sha1 = RedisLibrary.sha1(body);
+        synchronized (this) {
+            sources.add(sha1, body);
+        }
+    }
+
+    /** Returns the text of the script with a digest, compiled or not; null if it is unknown. */
+    public synchronized byte @Nullable [] source(String sha1) {
+        Script script = find(sha1);
+        return script != null ? script.body() : sources.find(sha1.toLowerCase(Locale.ROOT));
+    }
+
+    /** Forgets all scripts except those from SCRIPT LOAD. */
+    public synchronized void flushEvaluated() {
+        sources.clear();
+        List.copyOf(evaluated.values()).forEach(this::forget);
+    }
+
     /** Forgets every script. */
     public synchronized void flush() {
+        sources.clear();
         loaded.clear();
         evaluated.clear();
         byText.clear();
@@ -154,7 +178,7 @@ public final class ScriptCache {
 
     /** Returns the memory of the scripts in bytes. */
     public synchronized long bytes() {
-        return loadedBytes + evaluatedBytes;
+        return loadedBytes + evaluatedBytes + sources.bytes();
     }
 
     /** Returns the number of evicted scripts. */

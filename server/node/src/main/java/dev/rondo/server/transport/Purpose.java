@@ -18,7 +18,9 @@ public enum Purpose {
     GATEWAY(5),
 
     /** The cluster's users, settings, functions and scripts. */
-    STATE(6);
+    STATE(6),
+    /** The numbers of subscribers, for gateways. Needs cluster version 3. */
+    SUBSCRIBERS(8);
 
     /** The number in the handshake. */
     final int code;

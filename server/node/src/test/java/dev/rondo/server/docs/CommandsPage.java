@@ -18,6 +18,7 @@ final class CommandsPage {
             These are the commands and options that a node knows. They work [as in Redis](https://redis.io/commands/),
             with [some differences](differences.md). In redis-cli, `HELP name` describes a command.
             `[a]` is optional, `a|b` is a choice, and `a...` can be repeated.
+            Another page has the [scope of each command at a gateway](scopes.md).
             """;
 
     private final Map<String, Set<String>> syntaxByGroup = new TreeMap<>();

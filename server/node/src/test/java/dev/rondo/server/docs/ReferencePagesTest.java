@@ -34,6 +34,13 @@ class ReferencePagesTest {
     }
 
     @Test
+    void thePageOfScopesIsCurrent() throws IOException {
+        try (PlainNode node = new PlainNode()) {
+            assertCurrent("scopes.md", ScopesPage.render(node.commands()));
+        }
+    }
+
+    @Test
     void thePageOfDirectivesIsCurrent() throws IOException {
         Path source = Repository.filesEndingWith("/config/Config.java").get(0);
 

@@ -8,8 +8,11 @@ import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ReplyAggregatorTest {
     private static String merge(ReplyAggregator merge, String... replies) {
@@ -29,8 +32,8 @@ class ReplyAggregatorTest {
         assertEquals(
                 "*2\r\n:1\r\n:0\r\n",
                 merge(
-                        new ReplyAggregator(ResponsePolicy.AGG_LOGICAL_AND, false),
-                        "*2\r\n:1\r\n:1\r\n",
+                        new ReplyAggregator(ResponsePolicy.AGG_LOGICAL_OR, false),
+                        "*2\r\n:0\r\n:0\r\n",
                         "*2\r\n:1\r\n:0\r\n"));
         assertEquals(
                 "$1\r\nx\r\n",
@@ -75,8 +78,26 @@ class ReplyAggregatorTest {
         String merged =
                 merge(new ReplyAggregator(ResponsePolicy.INFO, false), bulk(text), bulk(other), bulk("# Keyspace\r\n"));
         assertTrue(merged.contains("redis_mode:standalone\r\n"), merged);
-        assertTrue(merged.contains("connected_slaves:0\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n\r\n# Key"), merged);
+        assertTrue(
+                merged.contains(
+                        "connected_slaves:0\r\nreplication_scope:node\r\n\r\n# Cluster\r\ncluster_enabled:0\r\n\r\n# Key"),
+                merged);
         assertTrue(merged.endsWith("db0:keys=7,expires=4,avg_ttl=400\r\n\r\n"), merged);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "Memory | used:1024 used_human:1.00K | used:2048 used_human:2.00K | used:3072 used_human:3.00K",
+                "Memory | maxmemory:5 peak_perc:9.00% | maxmemory:0 peak_perc:10.00% | maxmemory:0 peak_perc:10.00%",
+                "Commandstats | a:calls=1,usec_per_call=8.00 | a:calls=3,usec_per_call=0.00 | a:calls=4,usec_per_call=2.00",
+                "Keyspace | db0:keys=1 | db0:keys=2 db1:keys=4 | db0:keys=3 db1:keys=4",
+                "Novelty | things:1 | things:2 | things:1 novelty_scope:node"
+            })
+    void aSectionOfInfoCoversAllNodesOrSaysThatItDoesNot(String title, String own, String other, String merged) {
+        Function<String, String> section = fields -> "# " + title + "\r\n" + fields.replace(" ", "\r\n") + "\r\n";
+        assertEquals(section.apply(merged), InfoAggregator.merge(List.of(section.apply(own), section.apply(other))));
     }
 
     private static String bulk(String text) {

@@ -8,6 +8,7 @@ import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RouteTest {
@@ -19,7 +20,7 @@ class RouteTest {
         assertEquals(Route.ALL_NODES, route(toy().tips("request_policy:all_shards")));
         assertEquals(
                 Route.ALL_SLOTS, route(toy().tips("request_policy:all_shards").wholeKeyspace()));
-        assertEquals(Route.LOCAL, route(toy().tips("request_policy:all_nodes").routing(Routing.LOCAL)));
+        assertEquals(Route.LOCAL, route(toy().tips("request_policy:all_nodes").routing(Routing.CONNECTION)));
     }
 
     @Test
@@ -29,6 +30,17 @@ class RouteTest {
         assertRefused("request_policy:special", toy().tips("request_policy:special"));
         assertRefused("response_policy:special", toy().tips("request_policy:all_nodes", "response_policy:special"));
         assertRefused("one range of keys", toy().keys(1, -2, 1).tips("request_policy:multi_shard"));
+    }
+
+    @Test
+    void aCommandOnDataCannotDeclareAScopeWithoutData() {
+        for (Routing scope :
+                List.of(Routing.CONNECTION, Routing.ANY_NODE, Routing.CLUSTER_STATE, Routing.SUBSCRIBERS)) {
+            assertRefused("more than the scope", toy().wholeKeyspace().routing(scope));
+            assertRefused("more than the scope", toy().keys(1, 1, 1).routing(scope));
+        }
+        assertRefused("more than the scope", toy().flags(Flag.WRITE).routing(Routing.ANY_NODE));
+        assertRefused("more than the scope", toy().keys(1, 1, 1).wholeKeyspace());
     }
 
     private static CommandSpec toy() {

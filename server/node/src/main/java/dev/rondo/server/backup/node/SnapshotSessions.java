@@ -57,7 +57,7 @@ public final class SnapshotSessions {
     public CommandSpec subcommand() {
         return CommandSpec.subcommand("rondo", "snapshot", -3)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.CONNECTION_STATE)
-                .routing(Routing.LOCAL)
+                .routing(Routing.ONE_NODE)
                 .runs(this::step);
     }
 

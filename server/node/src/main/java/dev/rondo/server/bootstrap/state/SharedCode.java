@@ -91,6 +91,9 @@ final class SharedCode {
         libraries.sort(Map.Entry.comparingByValue());
         libraries.forEach(each -> apply(each.getKey(), each.getValue()));
         Set<String> scripts = change.names(StateKind.SCRIPT);
+        if (scripts.contains(FLUSH) && change.after().get(StateKind.SCRIPT, FLUSH) != null) {
+            lanes.cache().flushEvaluated();
+        }
         scripts.stream()
                 .filter(name -> !name.equals(FLUSH))
                 .forEach(sha1 -> followScript(sha1, scripts.contains(FLUSH)));

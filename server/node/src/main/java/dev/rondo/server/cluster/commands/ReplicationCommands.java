@@ -162,7 +162,7 @@ public final class ReplicationCommands {
                 command("role", 1)
                         .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST)
                         .acl(Category.ADMIN, Category.DANGEROUS)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.ANY_NODE)
                         .runs(this::role));
     }
 
@@ -172,8 +172,9 @@ public final class ReplicationCommands {
             roleOfReplica(call.reply(), cluster.clientRouting().ownPrimary(), cluster.reachable());
             return;
         }
-        List<ReplicaLag> replicas = cluster == null ? List.of() : cluster.followers();
-        long offset = cluster == null ? 0 : cluster.replication().offset();
+        boolean hidesNodes = Client.of(call).usesGateway();
+        List<ReplicaLag> replicas = cluster == null || hidesNodes ? List.of() : cluster.followers();
+        long offset = cluster == null || hidesNodes ? 0 : cluster.replication().offset();
         call.reply().array(3);
         call.reply().bulk("master");
         call.reply().integer(offset);

@@ -84,7 +84,7 @@ public final class RondoCommands {
     private CommandSpec sub(String name, int arity, CommandSpec.Body body) {
         return subcommand("rondo", name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
-                .routing(Routing.LOCAL)
+                .routing(Routing.ONE_NODE)
                 .runs(call -> {
                     if (!config.allows(Config.ADMIN_COMMAND, Client.of(call).isFromThisHost())) {
                         throw new CommandException(NOT_ALLOWED);

@@ -46,31 +46,31 @@ public final class AclCommands {
         AclFileCommands file = new AclFileCommands(parts);
         return List.of(command(ACL, -2)
                 .subcommands(
-                        sub("cat", -2).routing(Routing.LOCAL).runs(this::categories),
+                        sub("cat", -2).routing(Routing.ANY_NODE).runs(this::categories),
                         admin("deluser", -3)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.CLUSTER_STATE)
                                 .redacts(Redaction.from(2))
                                 .runs(this::deleteUsers),
                         admin("dryrun", -4)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.CLUSTER_STATE)
                                 .redacts(Redaction.from(4))
                                 .runs(this::dryRun),
-                        sub("genpass", -2).routing(Routing.LOCAL).runs(this::generatePassword),
+                        sub("genpass", -2).routing(Routing.ANY_NODE).runs(this::generatePassword),
                         admin("getuser", 3)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.CLUSTER_STATE)
                                 .redacts(Redaction.from(2))
                                 .runs(this::user),
                         help(),
-                        admin("list", 2).routing(Routing.LOCAL).runs(this::list),
-                        admin("load", 2).routing(Routing.LOCAL).runs(file::load),
-                        admin("log", -2).routing(Routing.LOCAL).runs(call -> AclLog.run(call, access().log())),
+                        admin("list", 2).routing(Routing.CLUSTER_STATE).runs(this::list),
+                        admin("load", 2).routing(Routing.CLUSTER_STATE).runs(file::load),
+                        admin("log", -2).routing(Routing.ONE_NODE).runs(call -> AclLog.run(call, access().log())),
                         forAllNodes("save", 2).runs(file::save),
                         admin("setuser", -3)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.CLUSTER_STATE)
                                 .redacts(Redaction.from(2))
                                 .runs(this::setUser),
-                        admin("users", 2).routing(Routing.LOCAL).runs(this::users),
-                        sub("whoami", 2).routing(Routing.LOCAL).runs(call -> call.reply()
+                        admin("users", 2).routing(Routing.CLUSTER_STATE).runs(this::users),
+                        sub("whoami", 2).routing(Routing.CONNECTION).runs(call -> call.reply()
                                 .bulk(Client.of(call).account().name())))
                 .container());
     }

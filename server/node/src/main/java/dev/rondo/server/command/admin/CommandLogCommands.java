@@ -82,7 +82,7 @@ final class CommandLogCommands {
     private static CommandSpec sub(String container, String name, int arity) {
         return CommandSpec.subcommand(container, name, arity)
                 .flags(Flag.ADMIN, Flag.LOADING, Flag.STALE)
-                .routing(Routing.LOCAL);
+                .routing(Routing.ONE_NODE);
     }
 
     private CommandLog log(CommandLog.Kind kind) {

@@ -12,6 +12,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Redaction;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
@@ -54,7 +55,10 @@ public final class ConfigCommands {
     public List<CommandSpec> commands() {
         return List.of(command(CONFIG, -2)
                 .subcommands(
-                        admin("get", -3).routing(Routing.LOCAL).runs(this::get),
+                        admin("get", -3)
+                                .routing(Routing.allNodes(ResponsePolicy.COMMON_DIRECTIVES))
+                                .clusterWideIf(arguments -> namesOnlyClusterDirectives(arguments, 1))
+                                .runs(this::get),
                         help(),
                         admin("resetstat", 2)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
@@ -65,7 +69,7 @@ public final class ConfigCommands {
                         admin("set", -4)
                                 .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                                 .redacts(Redaction.behindWords(ConfigCommands::secretsBehind))
-                                .clusterWideIf(ConfigCommands::setsOnlyClusterDirectives)
+                                .clusterWideIf(arguments -> namesOnlyClusterDirectives(arguments, 2))
                                 .runs(this::set))
                 .container());
     }
@@ -74,8 +78,8 @@ public final class ConfigCommands {
         return CommandSpec.subcommand(CONFIG, name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE);
     }
 
-    private static boolean setsOnlyClusterDirectives(byte[][] arguments) {
-        for (int i = 2; i < arguments.length; i += 2) {
+    private static boolean namesOnlyClusterDirectives(byte[][] arguments, int step) {
+        for (int i = 2; i < arguments.length; i += step) {
             Directive<?> directive = Config.find(Ascii.string(arguments[i]));
             if (directive == null || !(directive.isOfCluster() || directive == Config.REQUIRE_PASS)) {
                 return false;

@@ -77,7 +77,7 @@ public final class DebugCommands {
         return List.of(command("debug", -2)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
                 .wholeKeyspace()
-                .routing(Routing.LOCAL)
+                .routing(Routing.ONE_NODE)
                 .runs(this::debug));
     }
 

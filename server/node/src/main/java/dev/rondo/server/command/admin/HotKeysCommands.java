@@ -58,7 +58,7 @@ final class HotKeysCommands {
     private static CommandSpec sub(String name, int arity) {
         return CommandSpec.subcommand(HOTKEYS, name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT)
-                .routing(Routing.LOCAL);
+                .routing(Routing.ONE_NODE);
     }
 
     private LoadMeter load() {

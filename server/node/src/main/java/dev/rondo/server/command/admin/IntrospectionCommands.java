@@ -58,7 +58,7 @@ public final class IntrospectionCommands {
                         help(),
                         sub("info", -2).tips("nondeterministic_output_order").runs(this::info),
                         sub("list", -2).tips("nondeterministic_output_order").runs(this::list))
-                .routing(Routing.LOCAL)
+                .routing(Routing.ANY_NODE)
                 .runs(this::describeAll));
     }
 
@@ -66,7 +66,7 @@ public final class IntrospectionCommands {
         return CommandSpec.subcommand(COMMAND, name, arity)
                 .flags(Flag.LOADING, Flag.STALE)
                 .acl(Category.CONNECTION)
-                .routing(Routing.LOCAL);
+                .routing(Routing.ANY_NODE);
     }
 
     private static CommandSpec help() {

@@ -65,7 +65,7 @@ public final class LatencyCommands {
     private static CommandSpec admin(String name, int arity) {
         return CommandSpec.subcommand(LATENCY, name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
-                .routing(Routing.LOCAL);
+                .routing(Routing.ONE_NODE);
     }
 
     private static CommandSpec telling(String name, int arity) {

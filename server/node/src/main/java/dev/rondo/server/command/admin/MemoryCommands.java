@@ -51,20 +51,20 @@ public final class MemoryCommands {
                 .subcommands(
                         subcommand(MEMORY, "doctor", 2)
                                 .tips(ON_ALL_SHARDS)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.ONE_NODE)
                                 .runs(this::doctor),
                         help(),
                         subcommand(MEMORY, "malloc-stats", 2)
                                 .tips(ON_ALL_SHARDS)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.ONE_NODE)
                                 .runs(call -> call.reply().verbatim("txt", Ascii.bytes(pools()))),
                         subcommand(MEMORY, "purge", 2)
                                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.ONE_NODE)
                                 .runs(this::purge),
                         subcommand(MEMORY, "stats", 2)
                                 .tips(ON_ALL_SHARDS)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.ONE_NODE)
                                 .runs(this::stats),
                         subcommand(MEMORY, "usage", -3)
                                 .flags(Flag.READONLY)

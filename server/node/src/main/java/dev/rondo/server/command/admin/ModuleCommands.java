@@ -25,7 +25,7 @@ public final class ModuleCommands {
                         subcommand(MODULE, "list", 2)
                                 .flags(Flag.ADMIN, Flag.NOSCRIPT)
                                 .tips("nondeterministic_output_order")
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.ANY_NODE)
                                 .runs(call -> call.reply().array(0)),
                         loading("load", -3),
                         loading("loadex", -3),
@@ -36,7 +36,7 @@ public final class ModuleCommands {
     private static CommandSpec loading(String name, int arity) {
         return subcommand(MODULE, name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING)
-                .routing(Routing.LOCAL)
+                .routing(Routing.ANY_NODE)
                 .runs(ModuleCommands::refuse);
     }
 

@@ -27,7 +27,7 @@ public final class ObserverCommands {
         List<CommandSpec> commands = new ArrayList<>(new CommandLogCommands(parts).commands());
         commands.add(command("monitor", 1)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ENDLESS_REPLY)
-                .routing(Routing.LOCAL)
+                .routing(Routing.ONE_NODE)
                 .runs(this::monitor));
         commands.add(new HotKeysCommands(parts).command());
         return commands;

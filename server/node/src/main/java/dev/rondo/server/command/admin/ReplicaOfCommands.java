@@ -33,18 +33,18 @@ public final class ReplicaOfCommands {
                 sync("sync", 1).runs(this::sendSnapshot),
                 command("replconf", -1)
                         .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_BUSY)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.ONE_NODE)
                         .runs(this::configure));
     }
 
     private static CommandSpec manual(String name, int arity) {
-        return command(name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.STALE).routing(Routing.LOCAL);
+        return command(name, arity).flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.STALE).routing(Routing.ONE_NODE);
     }
 
     private static CommandSpec sync(String name, int arity) {
         return command(name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING, Flag.NO_MULTI, Flag.ENDLESS_REPLY)
-                .routing(Routing.LOCAL);
+                .routing(Routing.ONE_NODE);
     }
 
     private static void failover(Call call) {
@@ -73,7 +73,6 @@ public final class ReplicaOfCommands {
     /** Accepts what {@code redis-cli --rdb} sends before SYNC. */
     private void configure(Call call) {
         if (hasOption(call, "rdb-only", "1")) {
-            SnapshotCommands.refuseAtGateway(call);
             sessions.open(call);
         } else if (!hasOption(call, "capa", "eof")) {
             refuseSync(call);

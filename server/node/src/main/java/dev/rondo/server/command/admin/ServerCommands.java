@@ -47,11 +47,11 @@ public final class ServerCommands {
                         .runs(this::info),
                 command("lolwut", -1)
                         .flags(Flag.READONLY, Flag.FAST)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.ANY_NODE)
                         .runs(this::lolwut),
                 command("shutdown", -1)
                         .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.NO_MULTI, Flag.ALLOW_BUSY)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.ONE_NODE)
                         .runs(this::shutdown),
                 command("time", 1)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST)

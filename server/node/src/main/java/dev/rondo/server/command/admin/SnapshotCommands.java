@@ -45,14 +45,14 @@ public final class SnapshotCommands {
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST)
                         .acl(Category.ADMIN, Category.DANGEROUS)
                         .tips("nondeterministic_output")
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.unsupported(AT_GATEWAY))
                         .runs(this::lastSave));
     }
 
     private static CommandSpec saving(String name, int arity) {
         return command(name, arity)
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING)
-                .routing(Routing.LOCAL);
+                .routing(Routing.unsupported(AT_GATEWAY));
     }
 
     private Snapshots snapshots() {
@@ -84,7 +84,6 @@ public final class SnapshotCommands {
         if (call.count() > 2 || call.count() == 2 && !Arguments.is(call.argument(1), "schedule")) {
             throw CommandException.syntax();
         }
-        refuseAtGateway(call);
         boolean isInTransaction = Client.of(call).isInTransaction();
         if (!isInTransaction && snapshots().saveInBackground()) {
             call.reply().simple("Background saving started");
@@ -98,16 +97,8 @@ public final class SnapshotCommands {
         }
     }
 
-    /** The client of a gateway would take the file of one node for all data. */
-    static void refuseAtGateway(Call call) {
-        if (Client.of(call).proxySession() != null) {
-            throw new CommandException(AT_GATEWAY);
-        }
-    }
-
     /** Other clients are served meanwhile, unlike in Redis. */
     private void save(Call call) {
-        refuseAtGateway(call);
         DiskWork.answer(call, "save", () -> {
             try {
                 boolean saved = snapshots().save();

@@ -16,6 +16,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.RepeatedNames;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
@@ -49,12 +50,17 @@ public final class ClientCommands {
                         own("id", 2).runs(call -> call.reply()
                                 .integer(Client.of(call).id())),
                         own("info", 2).tips("nondeterministic_output").runs(ClientCommands::info),
-                        admin("kill", -3).runs(this::kill),
-                        admin("list", -2).tips("nondeterministic_output").runs(this::list),
+                        admin("kill", -3)
+                                .routing(Routing.allNodes(ResponsePolicy.KILLED_CLIENTS))
+                                .runs(this::kill),
+                        admin("list", -2)
+                                .routing(Routing.allNodes(ResponsePolicy.LINES))
+                                .tips("nondeterministic_output")
+                                .runs(this::list),
                         own("maint_notifications", -3)
                                 .routing(Routing.CLUSTER_ONLY)
                                 .runs(this::moveNotices),
-                        admin("no-evict", 3).runs(ClientCommands::noEvict),
+                        own("no-evict", 3).flags(Flag.ADMIN).runs(ClientCommands::noEvict),
                         own("no-touch", 3).runs(ClientCommands::noTouch),
                         admin("pause", -3).runs(this::pause),
                         own("reply", 3).flags(Flag.CONNECTION_STATE).runs(ClientCommands::reply),
@@ -75,11 +81,11 @@ public final class ClientCommands {
         return CommandSpec.subcommand(CLIENT, name, arity)
                 .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
                 .acl(Category.CONNECTION)
-                .routing(Routing.LOCAL);
+                .routing(Routing.CONNECTION);
     }
 
     private static CommandSpec admin(String name, int arity) {
-        return own(name, arity).flags(Flag.ADMIN);
+        return own(name, arity).flags(Flag.ADMIN).routing(Routing.ONE_NODE);
     }
 
     private static CommandSpec help() {
@@ -187,7 +193,7 @@ public final class ClientCommands {
         } else if (call.count() > 3 && Arguments.is(call.argument(2), "id")) {
             List<Client> named = Stream.of(call.arguments())
                     .skip(3)
-                    .flatMap(this::clientOfId)
+                    .flatMap(id -> clientOfId(id, Client.of(call)))
                     .toList();
             RepeatedNames.check(named);
             writeLines(named.stream().map(client -> ClientLine.of(client, call.nowMs())), call.reply());
@@ -204,7 +210,9 @@ public final class ClientCommands {
         long nowMs = call.nowMs();
         String ownLine = ClientLine.of(caller, nowMs);
         parts.slowReplies().answer(call, reply -> {
-            Stream<Client> listed = inOrder().filter(isListed);
+            Stream<Client> listed = inOrder()
+                    .filter(client -> ClientFilter.isVisible(client, caller))
+                    .filter(isListed);
             writeLines(listed.map(client -> client == caller ? ownLine : ClientLine.of(client, nowMs)), reply);
         });
     }
@@ -219,8 +227,9 @@ public final class ClientCommands {
         return clients().all().stream().sorted(Comparator.comparingLong(Client::id));
     }
 
-    private Stream<Client> clientOfId(byte[] text) {
+    private Stream<Client> clientOfId(byte[] text, Client caller) {
         long id = Arguments.toLong(text, Long.MIN_VALUE, Long.MAX_VALUE, "ERR Invalid client ID");
+        ClientFilter.checkId(id, caller);
         return Stream.ofNullable(clients().find(id));
     }
 
@@ -240,6 +249,8 @@ public final class ClientCommands {
                 killed++;
                 if (client == caller) {
                     client.connection().closeAfterReply();
+                } else if (caller.actsFor(client)) {
+                    client.execute(client.connection()::closeAfterReply);
                 } else {
                     clients().kill(client);
                 }
@@ -250,7 +261,7 @@ public final class ClientCommands {
         } else if (killed > 0) {
             call.reply().ok();
         } else {
-            throw new CommandException("ERR No such client");
+            throw new CommandException(Errors.NO_SUCH_CLIENT);
         }
     }
 

@@ -65,7 +65,23 @@ final class ClientFilter {
             }
             filter.option(Ascii.string(call.argument(i)).toLowerCase(Locale.ROOT), call.argument(i + 1), users);
         }
+        if (filter.id != 0) {
+            checkId(filter.id, Client.of(call));
+        }
         return filter;
+    }
+
+    /** Refuses an id that would name a different client on each node. */
+    static void checkId(long id, Client caller) {
+        if (caller.usesGateway() && id < Clients.MIN_GATEWAY_ID) {
+            throw new CommandException(
+                    "ERR Several nodes can have a client with this id. Name the address of the client, or ask its node");
+        }
+    }
+
+    /** The client of a gateway neither sees nor closes the links between nodes. */
+    static boolean isVisible(Client client, Client caller) {
+        return !caller.usesGateway() || !client.connection().isFromNode();
     }
 
     private void option(String name, byte[] value, Users users) {
@@ -105,12 +121,13 @@ final class ClientFilter {
     }
 
     boolean matches(Client client, Client caller) {
-        return (id == 0 || client.id() == id)
+        return isVisible(client, caller)
+                && (id == 0 || client.id() == id)
                 && (type == null || type.includes(client))
                 && (address == null || address.equals(client.connection().remoteAddress()))
                 && (localAddress == null
                         || localAddress.equals(client.connection().localAddress()))
                 && (user == null || user == client.account() && !client.isShared())
-                && !(skipsCaller && client == caller);
+                && !(skipsCaller && caller.actsFor(client));
     }
 }

@@ -41,7 +41,7 @@ public final class ConnectionCommands {
                 command("auth", -2)
                         .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.NO_AUTH, Flag.ALLOW_BUSY)
                         .acl(Category.CONNECTION)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .redacts(Redaction.from(1))
                         .runs(this::auth),
                 command("echo", 2)
@@ -52,7 +52,7 @@ public final class ConnectionCommands {
                 command("hello", -1)
                         .flags(Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.NO_AUTH, Flag.ALLOW_BUSY)
                         .acl(Category.CONNECTION)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .redacts(Redaction.behindWords(word -> Arguments.is(word, "auth") ? 2 : 0))
                         .runs(this::hello),
                 command("ping", -1)
@@ -72,7 +72,7 @@ public final class ConnectionCommands {
                                 Flag.ALLOW_SUBSCRIBED)
                         .acl(Category.CONNECTION)
                         .notQueued()
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .runs(ConnectionCommands::quit),
                 command("reset", 1)
                         .flags(
@@ -85,7 +85,7 @@ public final class ConnectionCommands {
                                 Flag.ALLOW_SUBSCRIBED)
                         .acl(Category.CONNECTION)
                         .notQueued()
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .transactionRole(TransactionRole.RESET)
                         .runs(this::reset));
     }

@@ -14,12 +14,16 @@ import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.OutputPolicy;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.pubsub.Kind;
+import dev.rondo.server.pubsub.RemoteSubscribers;
 import dev.rondo.server.pubsub.Subscriber;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Publishing, subscribing, and PUBSUB. */
@@ -28,6 +32,8 @@ public final class PubSubCommands {
     private static final long MAX_PATTERN_BYTES = 64L << 20;
 
     private static final String PUBSUB = "pubsub";
+    private static final Routing NO_SHARD_CHANNELS =
+            Routing.unsupported("ERR Shard channels do not work through the gateway; use SUBSCRIBE and PUBLISH");
 
     private final NodeParts parts;
     private final OutputPolicy outputPolicy;
@@ -46,7 +52,7 @@ public final class PubSubCommands {
                 command("publish", 3)
                         .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.MAY_REPLICATE)
                         .channels(ChannelUse.PUBLISH)
-                        .routing(Routing.ANY_NODE)
+                        .routing(Routing.SUBSCRIBERS)
                         .runs(this::publish),
                 introspection(),
                 subscribing("punsubscribe", -1).runs(call -> unsubscribe(call, Kind.PATTERN)),
@@ -54,13 +60,13 @@ public final class PubSubCommands {
                         .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE, Flag.FAST, Flag.MAY_REPLICATE)
                         .keys(1, 1, 1, "not_key")
                         .channels(ChannelUse.PUBLISH)
+                        .routing(NO_SHARD_CHANNELS)
                         .runs(this::publishToShard),
                 subscribing("ssubscribe", -2)
                         .keys(1, -1, 1, "not_key")
                         .channels(ChannelUse.SUBSCRIBE)
                         .flags(Flag.ENDLESS_REPLY)
-                        .routing(Routing.unsupported(
-                                "ERR Shard channels do not work through the gateway; use SUBSCRIBE and PUBLISH"))
+                        .routing(NO_SHARD_CHANNELS)
                         .runs(call -> subscribe(call, Kind.SHARD_CHANNEL)),
                 subscribing("subscribe", -2)
                         .channels(ChannelUse.SUBSCRIBE)
@@ -68,6 +74,7 @@ public final class PubSubCommands {
                         .runs(call -> subscribe(call, Kind.CHANNEL)),
                 subscribing("sunsubscribe", -1)
                         .keys(1, -1, 1, "not_key")
+                        .routing(NO_SHARD_CHANNELS)
                         .runs(call -> unsubscribe(call, Kind.SHARD_CHANNEL)),
                 subscribing("unsubscribe", -1).runs(call -> unsubscribe(call, Kind.CHANNEL)));
     }
@@ -75,7 +82,7 @@ public final class PubSubCommands {
     private static CommandSpec subscribing(String name, int arity) {
         return command(name, arity)
                 .flags(Flag.PUBSUB, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_SUBSCRIBED)
-                .routing(Routing.LOCAL);
+                .routing(Routing.CONNECTION);
     }
 
     private CommandSpec introspection() {
@@ -95,24 +102,34 @@ public final class PubSubCommands {
                                 "List the shard channels that somebody listens to here.",
                                 "SHARDNUMSUB [<shardchannel> ...]",
                                 "Tell how many clients listen to each shard channel here."),
-                        sub("numpat", 2).runs(call -> call.reply()
-                                .integer(parts.broker().count(Kind.PATTERN))),
+                        sub("numpat", 2).runs(this::countPatterns),
                         sub("numsub", -2).runs(call -> counts(call, Kind.CHANNEL)),
-                        sub("shardchannels", -2).runs(call -> names(call, Kind.SHARD_CHANNEL)),
-                        sub("shardnumsub", -2).runs(call -> counts(call, Kind.SHARD_CHANNEL)))
+                        sub("shardchannels", -2)
+                                .routing(NO_SHARD_CHANNELS)
+                                .runs(call -> names(call, Kind.SHARD_CHANNEL)),
+                        sub("shardnumsub", -2)
+                                .routing(NO_SHARD_CHANNELS)
+                                .runs(call -> counts(call, Kind.SHARD_CHANNEL)))
                 .container();
     }
 
     private static CommandSpec sub(String name, int arity) {
         return CommandSpec.subcommand(PUBSUB, name, arity)
                 .flags(Flag.PUBSUB, Flag.LOADING, Flag.STALE)
-                .routing(Routing.LOCAL);
+                .routing(Routing.SUBSCRIBERS);
+    }
+
+    /** As in Redis Cluster, a client sees only the subscribers of its node. The client of a gateway sees all. */
+    private RemoteSubscribers remote(Call call) {
+        Client client = Client.orNull(call);
+        return client != null && client.usesGateway() ? parts.broker().remote() : RemoteSubscribers.NONE;
     }
 
     // ---- publishing ----
 
     private void publish(Call call) {
-        call.reply().integer(parts.broker().publish(call.argument(1), call.argument(2)));
+        long elsewhere = remote(call).receivers(call.argument(1)); // before the message can make them unsubscribe
+        call.reply().integer(elsewhere + parts.broker().publish(call.argument(1), call.argument(2)));
     }
 
     private void publishToShard(Call call) {
@@ -177,7 +194,12 @@ public final class PubSubCommands {
         return apart;
     }
 
-    private static void send(Call call, ReplyWriter confirmations) {
+    /** At a gateway, the confirmations wait until all nodes count the change. */
+    private void send(Call call, ReplyWriter confirmations) {
+        CompletableFuture<?> announced = remote(call).whenAnnounced();
+        if (!announced.isDone()) {
+            Client.of(call).awaitConfirmation(announced.thenApply(done -> ""));
+        }
         if (confirmations != call.reply()) {
             Client.of(call).push(confirmations.toByteArray(), () -> true);
         }
@@ -192,12 +214,41 @@ public final class PubSubCommands {
 
     // ---- PUBSUB ----
 
+    private RemoteSubscribers completeRemote(Call call) {
+        String problem = remote(call).problem();
+        if (problem != null) {
+            throw new CommandException("ERR The subscribers of the cluster can't be counted: " + problem);
+        }
+        return remote(call);
+    }
+
+    private List<byte[]> visibleNames(Call call, Kind kind) {
+        List<byte[]> own = parts.broker().names(kind);
+        if (!Client.of(call).usesGateway()) {
+            return own;
+        }
+        Stream<byte[]> ofClients = own.stream().filter(name -> parts.broker().subscribers(kind, name) > 0);
+        return Stream.concat(ofClients, completeRemote(call).names(kind))
+                .map(Key::new)
+                .distinct()
+                .map(Key::bytes)
+                .toList();
+    }
+
+    private void countPatterns(Call call) {
+        call.reply()
+                .integer(
+                        Client.of(call).usesGateway()
+                                ? visibleNames(call, Kind.PATTERN).size()
+                                : parts.broker().count(Kind.PATTERN));
+    }
+
     private void names(Call call, Kind kind) {
         if (call.count() > 3) {
             throw new CommandException("ERR unknown subcommand or wrong number of arguments for '"
                     + Ascii.string(call.argument(1)) + "'. Try PUBSUB HELP.");
         }
-        List<byte[]> names = parts.broker().names(kind);
+        List<byte[]> names = visibleNames(call, kind);
         if (call.count() == 3) {
             names = names.stream()
                     .filter(Arguments.toGlob(call.argument(2))::matches)
@@ -208,10 +259,12 @@ public final class PubSubCommands {
     }
 
     private void counts(Call call, Kind kind) {
+        RemoteSubscribers remote = completeRemote(call);
         call.reply().array(2 * (call.count() - 2));
         for (int i = 2; i < call.count(); i++) {
             call.reply().bulk(call.argument(i));
-            call.reply().integer(parts.broker().subscribers(kind, call.argument(i)));
+            call.reply()
+                    .integer(parts.broker().subscribers(kind, call.argument(i)) + remote.subscribers(call.argument(i)));
         }
     }
 }

@@ -23,17 +23,17 @@ public final class TransactionCommands {
                 spec("multi", 1, TransactionRole.MULTI)
                         .flags(Flag.FAST, Flag.ALLOW_BUSY)
                         .notQueued()
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .runs(TransactionCommands::multi),
                 spec("exec", 1, TransactionRole.EXEC)
                         .flags(Flag.SKIP_SLOWLOG)
                         .notQueued()
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .runs(TransactionCommands::exec),
                 spec("discard", 1, TransactionRole.DISCARD)
                         .flags(Flag.FAST, Flag.ALLOW_BUSY)
                         .notQueued()
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .runs(TransactionCommands::discard),
                 spec("watch", -2, TransactionRole.WATCH)
                         .flags(Flag.FAST, Flag.ALLOW_BUSY)
@@ -42,7 +42,7 @@ public final class TransactionCommands {
                         .runs(TransactionCommands::watch),
                 spec("unwatch", 1, TransactionRole.UNWATCH)
                         .flags(Flag.FAST, Flag.ALLOW_BUSY)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .runs(TransactionCommands::unwatch));
     }
 

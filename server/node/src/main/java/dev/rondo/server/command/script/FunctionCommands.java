@@ -75,10 +75,12 @@ public final class FunctionCommands {
                                 changing("flush", -2)
                                         .aofReplay(call -> replay(FunctionLibraries::flush))
                                         .runs(this::flush),
-                                telling("dump", 2).routing(Routing.LOCAL).runs(this::dump),
+                                telling("dump", 2)
+                                        .routing(Routing.CLUSTER_STATE)
+                                        .runs(this::dump),
                                 telling("list", -2)
                                         .tips("nondeterministic_output_order")
-                                        .routing(Routing.LOCAL)
+                                        .routing(Routing.CLUSTER_STATE)
                                         .runs(this::list),
                                 telling("stats", 2)
                                         .flags(Flag.ALLOW_BUSY)
@@ -86,7 +88,7 @@ public final class FunctionCommands {
                                                 "nondeterministic_output",
                                                 "request_policy:all_shards",
                                                 "response_policy:special")
-                                        .routing(Routing.LOCAL)
+                                        .routing(Routing.ONE_NODE)
                                         .runs(this::stats))
                         .container());
     }
@@ -111,7 +113,7 @@ public final class FunctionCommands {
                 .flags(Flag.WRITE)
                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
                 .on(CommandSpec.RunsOn.FUNCTIONS)
-                .routing(Routing.LOCAL);
+                .routing(Routing.CLUSTER_STATE);
     }
 
     private static CommandSpec help() {

@@ -13,6 +13,7 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
@@ -28,7 +29,6 @@ public final class ScriptCommands {
     private static final long BYTES_PER_SOURCE_BYTE = 100;
 
     private static final String SCRIPT = "script";
-    private static final int SHA1_CHARS = 40;
     private static final Category[] SCRIPTING = {Category.SCRIPTING};
 
     private final ScriptLanes lanes;
@@ -50,20 +50,23 @@ public final class ScriptCommands {
                                 help(),
                                 sub("flush", -2)
                                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
+                                        .routing(Routing.CLUSTER_SCRIPTS)
                                         .runs(this::flush),
                                 sub("exists", -3)
                                         .tips("request_policy:all_shards", "response_policy:agg_logical_and")
+                                        .routing(Routing.allNodes(ResponsePolicy.AGG_LOGICAL_OR))
                                         .runs(this::exists),
                                 sub("kill", 2)
                                         .flags(Flag.ALLOW_BUSY)
                                         .tips("request_policy:all_shards", "response_policy:one_succeeded")
                                         .runs(this::kill),
-                                sub("debug", 3).routing(Routing.LOCAL).runs(ScriptCommands::debug),
+                                sub("debug", 3).routing(Routing.CONNECTION).runs(ScriptCommands::debug),
                                 sub("load", 3)
                                         .flags(Flag.STALE)
                                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                                         .on(CommandSpec.RunsOn.SCRIPTS)
                                         .scriptArgument(ScriptArgument.SOURCE_TO_LOAD)
+                                        .routing(Routing.CLUSTER_SCRIPTS)
                                         .runs(this::load))
                         .container());
     }
@@ -129,13 +132,17 @@ public final class ScriptCommands {
 
     private void evalSha(Call call, boolean onlyReads) {
         byte[] sha1 = call.argument(1);
-        if (sha1.length != SHA1_CHARS) {
+        if (sha1.length != Script.SHA1_CHARS) {
             throw new CommandException(Errors.NO_SCRIPT);
         }
         int keys = keys(call);
         Script script = lanes.cache().find(Ascii.string(sha1));
         if (script == null) {
-            throw new CommandException(Errors.NO_SCRIPT);
+            byte[] source = lanes.cache().source(Ascii.string(sha1));
+            if (source == null) {
+                throw new CommandException(Errors.NO_SCRIPT);
+            }
+            script = define(call, source, false);
         }
         evaluate(call, script, keys, onlyReads);
     }
@@ -175,7 +182,7 @@ public final class ScriptCommands {
     private void exists(Call call) {
         call.reply().array(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
-            call.reply().integer(lanes.cache().find(Ascii.string(call.argument(i))) == null ? 0 : 1);
+            call.reply().integer(lanes.cache().source(Ascii.string(call.argument(i))) == null ? 0 : 1);
         }
     }
 

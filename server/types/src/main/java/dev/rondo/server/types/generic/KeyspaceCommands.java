@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 
 /** Commands on whole databases: their size, and emptying, selecting and swapping them. */
 final class KeyspaceCommands {
+    private static final String NO_SWAP = "ERR SWAPDB is not allowed in cluster mode";
 
     private KeyspaceCommands() {}
 
@@ -44,13 +45,13 @@ final class KeyspaceCommands {
                         .acl(Category.KEYSPACE, Category.DANGEROUS)
                         .wholeKeyspace()
                         .databases(1, 2)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.unsupported(NO_SWAP))
                         .aofReplay(KeyspaceCommands::replaySwap)
                         .runs(KeyspaceCommands::swap),
                 command("select", 2)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE, Flag.SELECTS_DATABASE)
                         .acl(Category.CONNECTION)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.CONNECTION)
                         .runs(KeyspaceCommands::select));
     }
 
@@ -167,7 +168,7 @@ final class KeyspaceCommands {
 
     private static void swap(Call call) {
         if (call.isCluster()) {
-            throw new CommandException("ERR SWAPDB is not allowed in cluster mode");
+            throw new CommandException(NO_SWAP);
         }
         int one = swapped(call, 1, "ERR invalid first DB index");
         int other = swapped(call, 2, "ERR invalid second DB index");

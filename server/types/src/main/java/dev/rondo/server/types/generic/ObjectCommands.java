@@ -77,7 +77,7 @@ final class ObjectCommands {
                         subcommand("object", "help", 2)
                                 .flags(Flag.LOADING, Flag.STALE)
                                 .acl(Category.KEYSPACE)
-                                .routing(Routing.LOCAL)
+                                .routing(Routing.ANY_NODE)
                                 .runs(ObjectCommands::help))
                 .container());
     }

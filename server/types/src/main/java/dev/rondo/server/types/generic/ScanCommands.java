@@ -45,6 +45,7 @@ final class ScanCommands {
                         .acl(Category.KEYSPACE, Category.DANGEROUS)
                         .tips("request_policy:all_shards", "nondeterministic_output_order")
                         .wholeKeyspace()
+                        .keyPattern(arguments -> arguments[1])
                         .runs(SlotScope.reporting(ScanCommands::keys)),
                 command("scan", -2)
                         .flags(Flag.READONLY)
@@ -52,6 +53,7 @@ final class ScanCommands {
                         .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
                         .wholeKeyspace()
                         .routing(Routing.BY_CURSOR)
+                        .keyPattern(ScanCommands::patternOfScan)
                         .runs(ScanCommands::scan),
                 command("randomkey", 1)
                         .flags(Flag.READONLY)
@@ -102,6 +104,14 @@ final class ScanCommands {
     }
 
     // ---- SCAN ----
+
+    private static byte @Nullable [] patternOfScan(byte[][] arguments) {
+        byte[] last = null;
+        for (int i = 2; i + 1 < arguments.length; i += 2) {
+            last = Arguments.is(arguments[i], "match") ? arguments[i + 1] : last;
+        }
+        return last;
+    }
 
     /**
      * Some clients, such as Lettuce, scan one replica of each primary. They would miss the keys of slots whose copies

@@ -59,7 +59,7 @@ final class HyperLogLogCommands {
                 command("pfselftest", 1)
                         .flags(Flag.ADMIN)
                         .acl(Category.HYPERLOGLOG)
-                        .routing(Routing.LOCAL)
+                        .routing(Routing.ANY_NODE)
                         .runs(HyperLogLogCommands::selfTest));
     }
 

@@ -66,6 +66,7 @@ class ArchitectureTest {
                     "types",
                     "cluster",
                     "gateway",
+                    "relay",
                     "metrics.node",
                     "command.admin",
                     "command.connection",

@@ -78,6 +78,7 @@ import dev.rondo.server.net.IdleDetector;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.ListenerSettings;
 import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.pubsub.Broker;
@@ -125,6 +126,7 @@ final class NodeAssembly {
     private final @Nullable ClusterService cluster;
     private final @Nullable RaftCluster raft; // null unless Raft groups have the keys
     private final @Nullable Group group; // null unless the server is replicated
+    private final @Nullable GroupPorts groupPorts; // null unless the server is replicated
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
     private final @Nullable SafetyCheck safety; // null without a cluster
     private final @Nullable Gateway gateway;
@@ -174,6 +176,9 @@ final class NodeAssembly {
         this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.group = raft == null ? null : raft.group();
+        this.groupPorts = cluster == null || group == null
+                ? null
+                : new GroupPorts(group, cluster.transport(), config, housekeeping);
         this.gracefulLeave =
                 cluster == null ? null : new GracefulLeave(cluster, databases.get(0), hooks.redirectTime());
         this.safety = cluster == null ? null : newSafetyCheck(cluster);
@@ -190,7 +195,7 @@ final class NodeAssembly {
         this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(), topology);
         this.backups = new BackupSchedule(snapshotSessions);
         node.set(newNode(databases, parts, users, clients, observers));
-        this.listener = new Listener(listenerSettings(), () -> new Dispatcher(node()), network);
+        this.listener = new Listener(listenerSettings(), this::newHandler, network);
         rollback.add(listener, Listener::close);
         tls.apply(config, listener);
         this.nodeInfo = new NodeInfo(this::node, config, network, broker, watchdog, listener::port);
@@ -200,6 +205,9 @@ final class NodeAssembly {
         }
         if (cluster != null && gateway != null) {
             open(cluster, gateway, info);
+        }
+        if (groupPorts != null) {
+            groupPorts.open(listener, node(), info);
         }
         if (config.get(Config.REPLICA_PORT) > 0) {
             listener.alsoOn(config.get(Config.REPLICA_PORT), () -> new Dispatcher(node(), true));
@@ -347,6 +355,10 @@ final class NodeAssembly {
         return requireNonNull(node.get());
     }
 
+    private RequestHandler newHandler() {
+        return groupPorts == null ? new Dispatcher(node()) : groupPorts.newHandler(node());
+    }
+
     private Console newConsole(ConfiguredTls tls, Users users, StartupCleanup rollback) {
         ConsoleNodes nodes = new ConsoleNodes(cluster, tls, addresses.forLocalClients(), config);
         return rollback.add(new Console(nodes, users, node().commands()), Console::close);
@@ -442,6 +454,9 @@ final class NodeAssembly {
         if (console != null) {
             parts.add(console::addTo);
         }
+        if (groupPorts != null) {
+            parts.add(metrics -> groupPorts.addTo(metrics, listener));
+        }
         return parts;
     }
 
@@ -459,6 +474,9 @@ final class NodeAssembly {
         commands.addAll(new RondoCommands(cluster, ofSafety, config, ofRondo).commands());
         commands.addAll(
                 new ReplicationCommands(shards(), new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
+        if (groupPorts != null) {
+            commands.replaceAll(groupPorts::adapt);
+        }
         return commands;
     }
 

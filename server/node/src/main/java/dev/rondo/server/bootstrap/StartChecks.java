@@ -39,6 +39,10 @@ final class StartChecks {
         if (config.get(Config.REPLICA_PORT) > 0 && config.form() == Form.SINGLE) {
             throw new StartException("--replica-port: a server without a cluster has no copies of other nodes' slots");
         }
+        if (config.get(Config.SENTINEL_PORT) > 0 && config.form() != Form.REPLICATED) {
+            throw new StartException(
+                    "--sentinel-port: only a replicated server has it; use --cluster-enabled no and --join");
+        }
         checkFolder(config);
     }
 

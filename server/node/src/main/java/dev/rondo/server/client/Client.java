@@ -68,6 +68,7 @@ public final class Client implements Caller, Receiver {
     private boolean isAtReplicaPort; // set once, before the first request
     private boolean noEvict;
     private boolean noTouch;
+    private boolean isLocal;
     private Replies replies = Replies.ON;
     private volatile @Nullable Blocked blocked;
     private @Nullable Object unfinished; // state of a suspended command that will run again
@@ -375,6 +376,15 @@ public final class Client implements Caller, Receiver {
     /** Must be called before the first request. */
     public void atReplicaPort() {
         isAtReplicaPort = true;
+    }
+
+    /** Whether the client talks to this node of a replicated server, and not to the primary (RONDO LOCAL). */
+    public boolean isLocal() {
+        return isLocal;
+    }
+
+    public void becomesLocal() {
+        isLocal = true;
     }
 
     public boolean isNoEvict() {

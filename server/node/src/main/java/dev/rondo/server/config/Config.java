@@ -254,6 +254,19 @@ public final class Config {
     public static final Directive<Integer> GATEWAY_PORT = add(atStart("gateway-port", 0, integer(0, 65_535)));
     /** The port for reads from this node's replicas; 0 = none. */
     public static final Directive<Integer> REPLICA_PORT = add(atStart("replica-port", 0, integer(0, 65_535)));
+    /** Milliseconds that a new client of a replicated server waits for a primary. */
+    public static final Directive<Integer> PRIMARY_WAIT_TIMEOUT_MS =
+            add(ofNode("primary-wait-timeout", 5000, integer(100, 600_000)));
+    /** The port at which a node of a replicated server speaks Sentinel's protocol; 0 = none. */
+    public static final Directive<Integer> SENTINEL_PORT = add(atStart("sentinel-port", 0, integer(0, 65_535)));
+    /** The name by which clients of {@code sentinel-port} ask for the primary. */
+    public static final Directive<String> SENTINEL_MASTER_NAME = add(
+            atStart("sentinel-master-name", "mymaster", string("[\\w.:-]{1,200}", "use letters, digits and . : - _")));
+    /** The password of {@code sentinel-port}. Without one, anybody may ask there for the addresses of the nodes. */
+    public static final Directive<String> SENTINEL_PASSWORD =
+            add(atStart("sentinel-password", "", string()).with(Trait.SECRET));
+    /** A file that contains only {@code sentinel-password}. */
+    public static final Directive<String> SENTINEL_PASSWORD_FILE = add(atStart("sentinel-password-file", "", string()));
 
     /** Nodes with different names never form one cluster. */
     public static final Directive<String> CLUSTER_NAME = add(atStart("cluster-name", "rondo", string()));
@@ -288,6 +301,9 @@ public final class Config {
     /** The announced {@code replica-port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_REPLICA_PORT =
             add(atStart("cluster-announce-replica-port", 0, integer(0, 65_535)));
+    /** The announced {@code sentinel-port}; 0 = the real one. */
+    public static final Directive<Integer> ANNOUNCE_SENTINEL_PORT =
+            add(atStart("cluster-announce-sentinel-port", 0, integer(0, 65_535)));
     /** The announced bus port; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_BUS_PORT =
             add(atStart("cluster-announce-bus-port", 0, integer(0, 65_535)));

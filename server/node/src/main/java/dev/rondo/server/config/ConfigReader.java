@@ -31,7 +31,8 @@ public final class ConfigReader {
             "loadmodule",
             "Rondo has no modules; leave it out",
             "sentinel",
-            "a Rondo cluster replaces dead nodes by itself; leave it out, and name other nodes with join");
+            "a Rondo cluster replaces dead nodes by itself; leave it out, and name other nodes with join"
+                    + " (for clients of Sentinel, see sentinel-port)");
 
     private record Problem(@Nullable Directive<?> directive, String sentence) {}
 

@@ -22,6 +22,7 @@ public final class Secrets {
 
     private static final List<Secret> ALL = List.of(
             new Secret(Config.REQUIRE_PASS, Config.REQUIRE_PASS_FILE),
+            new Secret(Config.SENTINEL_PASSWORD, Config.SENTINEL_PASSWORD_FILE),
             new Secret(Config.CLUSTER_SECRET, Config.CLUSTER_SECRET_FILE),
             new Secret(Config.CLUSTER_OLD_SECRET, Config.CLUSTER_OLD_SECRET_FILE));
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * For an unrestricted user, such as "default" initially, a check costs only two reads. Thread-safe.
  */
 public final class AccessControl implements Invocation.KeyReadRule {
-    private static final String WRONG_PASS = "WRONGPASS invalid username-password pair or user is disabled.";
+    public static final String WRONG_PASS = "WRONGPASS invalid username-password pair or user is disabled.";
 
     private final Users users;
     private final CommandCatalog catalog;

@@ -80,6 +80,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private final CrossSlotRunner crossSlots;
     private final ScriptStarter scripts;
     private final RequestOrder order;
+    private Detour detour = Detour.NONE;
 
     public Dispatcher(Node node) {
         this(node, false);
@@ -108,6 +109,16 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         this.crossSlots = new CrossSlotRunner(node, call, execution, admission, transactions, this::answerLate);
         this.scripts = new ScriptStarter(node, execution, held);
         this.order = new RequestOrder(commands, execution);
+    }
+
+    /** Must be called before the first request. */
+    public void detour(Detour newDetour) {
+        detour = newDetour;
+    }
+
+    /** Writes the reply of a request that a {@link Detour} has suspended. */
+    public void answerDetoured(Client client, ReplyWriter reply, Consumer<ReplyWriter> answer) {
+        answerLate(client, reply, null, answer);
     }
 
     /** Returns the dispatcher of a client's event loop. */
@@ -400,6 +411,9 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         }
         if (client.isAtReplicaPort() && spec.is(Flag.WRITE) && !spec.hasKeys()) {
             execution.reject(client, spec, reply, Errors.READ_ONLY_REPLICA);
+            return;
+        }
+        if (detour.takes(client, spec, arguments, reply)) {
             return;
         }
         String unable = admission.refusalOfStorage(client, spec, arguments);

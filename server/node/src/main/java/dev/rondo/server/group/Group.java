@@ -1,6 +1,7 @@
 package dev.rondo.server.group;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,9 @@ public interface Group {
 
     /** All nodes by id, with this one, and with the absent ones that it has met. */
     List<GroupMember> members();
+
+    /** Whether this node itself hears a node. A node counts as up if any node hears it. */
+    boolean hears(NodeId node);
 
     /** The number of voters that are a majority. */
     int quorum();

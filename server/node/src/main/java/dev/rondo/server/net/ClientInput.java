@@ -6,7 +6,9 @@ import dev.rondo.server.resp.RequestDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Turns the bytes of one client into requests, and passes them to the {@link RequestHandler} one after the other. It
@@ -34,7 +36,7 @@ final class ClientInput {
     private boolean isContinuationDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
     private boolean hasEnded; // whether the client has closed its side
-    private boolean isCutOff; // whether further input is dropped, because the node stops
+    private boolean isCutOff; // whether further input is dropped
 
     ClientInput(
             Connection connection,
@@ -244,6 +246,17 @@ final class ClientInput {
         }
         listener.warnings.badRequest.happened(connection.remoteAddress() + ", " + e.getMessage());
         connection.closeAfterReply();
+    }
+
+    /** Removes and returns the bytes that were read behind the suspended request. */
+    List<byte[]> takeRest() {
+        List<byte[]> rest = new ArrayList<>();
+        rest.add(leftover);
+        leftover = NOTHING;
+        while (!waiting.isEmpty()) {
+            rest.add(waiting.takeBehind(NOTHING));
+        }
+        return rest;
     }
 
     /** Drops all input. Must be called when the connection has ended. */

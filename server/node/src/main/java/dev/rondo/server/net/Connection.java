@@ -4,8 +4,10 @@ import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoop;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
@@ -13,6 +15,7 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -48,6 +51,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         CONNECTED,
         /** The socket has closed, but the requests that were read still run. */
         ORPHANED,
+        /** The socket has closed, or belongs to a {@link ClientPipe} now. */
         ENDED
     }
 
@@ -70,6 +74,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private volatile boolean closing;
     private volatile boolean isAborted; // this node closes it, and does not wait for its requests
     private volatile Phase phase = Phase.CONNECTED;
+    private @Nullable Runnable whenAnswered;
+    private @Nullable Origin origin;
     private boolean usesTls;
     private String remoteAddress = "?:0";
     private String localAddress = "?:0";
@@ -93,7 +99,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return localAddress;
     }
 
-    /** Whether the transport between nodes has opened this connection. Nothing that a client sends changes this. */
+    /** Describes a client that another node relays; null for all other clients. */
+    public @Nullable Origin origin() {
+        return origin;
+    }
+
+    /** Whether another node has opened this connection for its own requests. No request can change this. */
     public boolean isFromNode() {
         return context.channel().hasAttr(FROM_NODE);
     }
@@ -204,6 +215,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         input = new ClientInput(this, output, ctx, listener, worker);
         remoteAddress = Addresses.text(ctx.channel().remoteAddress());
         localAddress = Addresses.text(ctx.channel().localAddress());
+        if (ctx.channel().hasAttr(Addresses.ORIGIN)) {
+            origin = ctx.channel().attr(Addresses.ORIGIN).get();
+            usesTls = origin.usesTls();
+            remoteAddress = origin.remoteAddress();
+            localAddress = origin.localAddress();
+        }
         session = worker.handler.opened(this);
         listener.opened(this);
         ctx.read();
@@ -314,6 +331,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Sends the held output that may leave now, as far as the client takes it. Event loop only. */
     public void releaseHeld() {
+        if (phase == Phase.ENDED) {
+            return;
+        }
         output.release();
         afterEvent();
         if (input.readsAhead()) {
@@ -573,6 +593,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Like {@link #closeAfterReply}, for a client that does not expect the end and may send more. */
+    public void dismiss() {
+        input.cutOff();
+        closeAfterReply();
+    }
+
     void closeWhenSent() {
         if (phase == Phase.ORPHANED) {
             if (!output.hasHeld()) {
@@ -581,7 +607,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (input.isCutOff() && context.pipeline().get(LingeringClose.class) == null) {
-            context.pipeline().addFirst(new LingeringClose()); // the client does not expect the end, and may send more
+            context.pipeline().addFirst(new LingeringClose(listener::isFinishing)); // the client may send more
         }
         input.updateReading();
         if (!output.hasHeld()) { // otherwise releaseHeld closes once that has been sent
@@ -596,13 +622,49 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /**
      * Answers the requests that were read and then closes, as if the client had {@linkplain #endHalfClosed closed its
      * side}. Later requests do not run. Any thread may call it.
+     *
+     * @return completes when the socket has taken the last reply, or has closed
      */
-    void finish(Runnable whenClosed) {
+    public CompletableFuture<Void> finish() {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
         execute(() -> {
-            context.channel().closeFuture().addListener(closed -> whenClosed.run());
+            whenAnswered = () -> answered.complete(null);
+            whenClosed(whenAnswered);
             input.cutOff();
             continueReading();
         });
+        return answered;
+    }
+
+    /** Whether {@link #finish} has taken effect. Event loop only. */
+    public boolean isFinishing() {
+        return input.isCutOff();
+    }
+
+    boolean hasHeldOutput() {
+        return output.hasHeld();
+    }
+
+    /**
+     * Gives the socket to a pipe. For the handler, the connection ends. No output may be held.
+     *
+     * @param request the suspended request, which the pipe sends first
+     */
+    ClientPipe detach(Channel link, byte[][] request) {
+        ReplyWriter unanswered = ReplyWriter.referring(SMALL_REQUEST_BYTES);
+        unanswered.bulks(request);
+        input.takeRest().forEach(unanswered::raw);
+        output.flush();
+        ClientPipe pipe = new ClientPipe(context.channel(), link, listener::isFinishing);
+        listener.opened(pipe); // first, so that a stop finds either the connection or the pipe
+        end();
+        context.pipeline().remove(this);
+        pipe.start(unanswered.pieces(), input.hasEnded() || input.isCutOff() || listener.isFinishing());
+        return pipe;
+    }
+
+    EventLoop eventLoop() {
+        return context.channel().eventLoop();
     }
 
     /** Closes the connection at once. Any thread may call it. */
@@ -658,7 +720,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Whether the socket is open, or the last requests {@linkplain RequestHandler#finishesPipelines still run}. */
     public boolean isOpen() {
-        return context.channel().isActive() || phase != Phase.ENDED && !isAborted && worker.handler.finishesPipelines();
+        return phase != Phase.ENDED
+                && (context.channel().isActive() || !isAborted && worker.handler.finishesPipelines());
     }
 
     @Override
@@ -668,7 +731,10 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             // Deferred, since requests that waited for the client to take its replies may be about to continue.
             execute(this::continueReading);
         } else if (event instanceof ChannelOutputShutdownEvent) {
-            ctx.close(); // a write has failed, so nothing more can be sent
+            ctx.close(); // a write has failed, or the close lingers: nothing more can be sent
+            if (whenAnswered != null) {
+                whenAnswered.run();
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.util.ReferenceCountUtil;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Closes a socket in two steps, because a closed socket answers input with a reset. The reset destroys the replies that
@@ -14,7 +15,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <ol>
  *   <li>It closes the sending side, and drops all input.
- *   <li>It closes the socket when the client has closed its side, or has stopped sending.
+ *   <li>It closes the socket when the client has closed its side, or after five seconds. A node that stops waits
+ *       only until the client has stopped sending.
  * </ol>
  *
  * <p>Must be the first handler of the pipeline. Confined to the event loop. If the loop ends, the socket closes.
@@ -23,8 +25,16 @@ final class LingeringClose extends ChannelDuplexHandler {
     /** A client has stopped sending if nothing arrives for this time. */
     private static final long QUIET_MS = 100;
 
+    private static final long MAX_LINGER_MS = 5000;
+
+    private final BooleanSupplier isNodeStopping;
+    private long lingeredMs;
     private boolean isLingering;
     private boolean hasInput; // since the last check
+
+    LingeringClose(BooleanSupplier isNodeStopping) {
+        this.isNodeStopping = isNodeStopping;
+    }
 
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
@@ -43,7 +53,9 @@ final class LingeringClose extends ChannelDuplexHandler {
     private void closeWhenQuiet(ChannelHandlerContext ctx) {
         hasInput = false;
         Runnable check = () -> {
-            if (hasInput) {
+            lingeredMs += QUIET_MS;
+            boolean mayWait = lingeredMs < MAX_LINGER_MS && ctx.channel().isOpen();
+            if (mayWait && (hasInput || !isNodeStopping.getAsBoolean())) {
                 closeWhenQuiet(ctx);
             } else {
                 ctx.close();

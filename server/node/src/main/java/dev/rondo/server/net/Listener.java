@@ -97,6 +97,7 @@ public final class Listener implements AutoCloseable {
     private final EventLoopGroup loops;
     private final List<Channel> channels = new ArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Set<ClientPipe> pipes = ConcurrentHashMap.newKeySet();
     private final List<Service> services = new ArrayList<>();
     /** Number of admitted channels. It is separate since a channel joins {@link #connections} only a moment later. */
     private final AtomicInteger admitted = new AtomicInteger();
@@ -240,9 +241,19 @@ public final class Listener implements AutoCloseable {
      * the other end is a node of this cluster: see {@link Connection#isFromNode}.
      */
     public void acceptFromNode(Channel channel) {
+        channel.attr(Connection.FROM_NODE).set(true);
+        acceptActive(channel);
+    }
+
+    /** Like {@link #acceptFromNode}, for a client that the other node relays. It has only the rights of a client. */
+    public void acceptRelayed(Channel channel, Origin origin) {
+        channel.attr(Addresses.ORIGIN).set(origin);
+        acceptActive(channel);
+    }
+
+    private void acceptActive(Channel channel) {
         configure(channel.config());
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false); // until a Connection handles it
-        channel.attr(Connection.FROM_NODE).set(true);
         // The node speaks first. An earlier refusal could get lost in the end of its handshake.
         channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
@@ -367,6 +378,25 @@ public final class Listener implements AutoCloseable {
         }
     }
 
+    void opened(ClientPipe pipe) {
+        pipes.add(pipe);
+        pipe.whenClosed(() -> pipes.remove(pipe));
+    }
+
+    /** The number of clients that this node relays to another one. */
+    public int relayedClients() {
+        return pipes.size();
+    }
+
+    /** Whether new clients are accepted. */
+    public boolean isServing() {
+        return isServing;
+    }
+
+    boolean isFinishing() {
+        return isFinishing;
+    }
+
     void closed(Connection connection) {
         connections.remove(connection);
     }
@@ -392,8 +422,16 @@ public final class Listener implements AutoCloseable {
         stopAccepting();
         isFinishing = true;
         List<Connection> open = List.copyOf(connections);
-        CountDownLatch closed = new CountDownLatch(open.size());
-        open.forEach(connection -> connection.finish(closed::countDown));
+        List<ClientPipe> relayed = List.copyOf(pipes);
+        CountDownLatch closed = new CountDownLatch(open.size() + relayed.size());
+        for (Connection connection : open) {
+            connection.whenClosed(closed::countDown);
+            connection.finish();
+        }
+        for (ClientPipe pipe : relayed) {
+            pipe.whenClosed(closed::countDown);
+            pipe.finish();
+        }
         try {
             if (!closed.await(timeoutMs, TimeUnit.MILLISECONDS)) {
                 log.warn("{} clients are cut off and may lack replies to requests that have run", closed.getCount());

@@ -62,9 +62,7 @@ final class RequestBatch {
 
     /** Stops after the request at {@code index}. The decoder continues there later. */
     void stopBehind(int index, RequestDecoder decoder) {
-        if (index + 1 < size() || failure != null) {
-            decoder.rewind(ends[index]);
-        }
+        decoder.rewind(ends[index]);
     }
 
     /** Throws the protocol error that follows the last request, if any. Called once all requests are answered. */

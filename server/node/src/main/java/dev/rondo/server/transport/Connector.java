@@ -15,6 +15,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
@@ -48,7 +49,11 @@ final class Connector {
                 .setCallerPort(address.getPort());
         Promise<Channel> result = loop.newPromise();
         Handshake handshake = new Handshake(to, request.build(), result);
-        new Bootstrap()
+        Bootstrap bootstrap = new Bootstrap();
+        if (Epoll.isAvailable()) { // otherwise many short connections use up the ports for all destinations
+            bootstrap.option(EpollChannelOption.IP_BIND_ADDRESS_NO_PORT, true);
+        }
+        bootstrap
                 .group(loop)
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)

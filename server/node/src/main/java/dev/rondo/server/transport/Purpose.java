@@ -19,6 +19,8 @@ public enum Purpose {
 
     /** The cluster's users, settings, functions and scripts. */
     STATE(6),
+    /** The bytes of one client. The transport only opens it; see {@link Transport#relayTo}. */
+    RELAY(7),
     /** The numbers of subscribers, for gateways. Needs cluster version 3. */
     SUBSCRIBERS(8);
 

@@ -6,8 +6,10 @@ import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.LinkCut;
 import dev.rondo.membership.group.LinkStats;
 import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.proto.TransportProtos.ConnectRequest;
+import dev.rondo.server.proto.TransportProtos.RelayHeader;
 import dev.rondo.server.transport.Acceptor.Accept;
 import dev.rondo.server.transport.Acceptor.Decision;
 import dev.rondo.server.transport.Acceptor.Refuse;
@@ -39,6 +41,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +63,7 @@ public final class Transport implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int PROCESSORS_PER_DATA_LOOP = 4;
 
-    private record ChannelTaker(EventLoopGroup loops, BiConsumer<Identity, Channel> taker) {}
+    private record ChannelTaker(EventLoopGroup loops, BiFunction<Identity, ConnectRequest, Decision> policy) {}
 
     private final Identity self;
     private final Function<NodeId, @Nullable InetSocketAddress> directory;
@@ -194,11 +197,20 @@ public final class Transport implements AutoCloseable {
      * prevents new ones.
      */
     public Future<Channel> connect(Identity to, Purpose purpose, EventLoop loop) {
+        return connect(to, request(to.id(), purpose), loop);
+    }
+
+    /** Like {@link #connect}, for the bytes of one client. The other node must {@link #acceptRelayed}. */
+    public ChannelOpener relayTo(Identity to, RelayHeader header) {
+        return loop -> connect(to, request(to.id(), Purpose.RELAY).setRelay(header), loop);
+    }
+
+    private Future<Channel> connect(Identity to, ConnectRequest.Builder request, EventLoop loop) {
         Peer peer = peer(to.id());
         if (peer.isCut()) {
             return loop.newFailedFuture(new IOException(LINK_IS_CUT));
         }
-        return call(peer, request(to.id(), purpose).setCalleeIncarnation(to.incarnation()), loop);
+        return call(peer, request.setCalleeIncarnation(to.incarnation()), loop);
     }
 
     /**
@@ -208,7 +220,26 @@ public final class Transport implements AutoCloseable {
      * @param taker gets the caller and the active channel, on one of the loops and before any input
      */
     public void accept(Purpose purpose, EventLoopGroup loops, BiConsumer<Identity, Channel> taker) {
-        takers.put(purpose, new ChannelTaker(loops, taker));
+        takers.put(
+                purpose,
+                new ChannelTaker(
+                        loops,
+                        (caller, request) -> new Accept(loops.next(), channel -> taker.accept(caller, channel))));
+    }
+
+    /**
+     * Lets a listener serve the clients that other nodes relay.
+     *
+     * @param refusals says why a client is refused, or returns null; must not block
+     */
+    public void acceptRelayed(Listener listener, Function<RelayedClient, @Nullable String> refusals) {
+        takers.put(Purpose.RELAY, new ChannelTaker(listener.loops(), (caller, request) -> {
+            RelayedClient client = new RelayedClient(caller, request.getRelay());
+            String refusal = refusals.apply(client);
+            return refusal != null
+                    ? new Refuse(refusal)
+                    : new Accept(listener.loops().next(), channel -> listener.acceptRelayed(channel, client));
+        }));
     }
 
     // ---- handshakes ----
@@ -270,7 +301,7 @@ public final class Transport implements AutoCloseable {
         if (taker.loops.isShuttingDown()) {
             return new Refuse("the node stops");
         }
-        return new Accept(taker.loops.next(), channel -> taker.taker.accept(caller, channel));
+        return taker.policy.apply(caller, request);
     }
 
     private Decision decideForMessages(Peer peer, Identity caller, Purpose purpose, ConnectRequest request) {

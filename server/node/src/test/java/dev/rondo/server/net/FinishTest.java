@@ -114,7 +114,7 @@ class FinishTest {
         byte[] pipeline = Ascii.bytes("wait\r\n" + "count\r\n".repeat(4 << 20));
         CompletableFuture<Void> written = CompletableFuture.runAsync(() -> client.sendRaw(pipeline));
         Connection connection = waiting.join();
-        connection.finish(() -> {});
+        listener.finish(0);
         connection.resume(ReplyWriter::ok);
         written.join();
         assertEquals("OK", client.read());
@@ -130,7 +130,7 @@ class FinishTest {
     void requestsThatArriveLaterDoNotRun() {
         client.send("large");
         Connection connection = waiting.join();
-        connection.finish(() -> {});
+        connection.finish();
         CompletableFuture.runAsync(() -> {}, connection::execute).join();
         client.send("count");
         client.read();
@@ -152,7 +152,7 @@ class FinishTest {
     void aShutdownThatWaitedBehindAnotherRequestDoesNotHoldUpTheStop() {
         client.sendRaw(Ascii.bytes("wait\r\nshutdown\r\n"));
         Connection connection = waiting.join();
-        connection.finish(() -> {});
+        connection.finish();
         connection.resume(ReplyWriter::ok);
         assertEquals("OK", client.read());
         assertTrue(client.isClosedByServer());

@@ -12,6 +12,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +63,24 @@ class ListenerTest {
     private static String received(EmbeddedChannel channel) {
         ByteBuf bytes = channel.readOutbound();
         return bytes == null ? null : bytes.toString(StandardCharsets.US_ASCII);
+    }
+
+    private record Remote(String remoteAddress, String localAddress, boolean isLoopback, boolean usesTls)
+            implements Origin {}
+
+    @Test
+    void protectedModeGoesByTheRelayedClientAndNotByItsNode() {
+        listener.protectWhile(() -> true);
+        listener.serve();
+        EmbeddedChannel link = new EmbeddedChannel() {
+            @Override
+            protected SocketAddress remoteAddress0() {
+                return new InetSocketAddress(InetAddress.getLoopbackAddress(), 12345);
+            }
+        };
+        listener.acceptRelayed(link, new Remote("10.1.2.3:4", "10.1.2.4:6379", false, false));
+        link.writeInbound("PING");
+        assertTrue(received(link).startsWith("-DENIED"));
     }
 
     @Test

@@ -76,9 +76,19 @@ public final class RondoCommands {
                         sub("rebalance", 2, this::rebalance),
                         sub("upgrade", 3, call -> new UpgradeCommand(service()).run(call)),
                         sub("digest", -2, this::digest),
+                        local(),
                         sub("help", 2, RondoCommands::help))
                 .subcommands(further.toArray(CommandSpec[]::new))
                 .container());
+    }
+
+    /** The relay of a replicated server acts on this command. All other nodes serve each connection themselves. */
+    private static CommandSpec local() {
+        return subcommand("rondo", "local", 2)
+                .flags(Flag.NO_AUTH, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.LOADING, Flag.STALE, Flag.FAST)
+                .routing(Routing.unsupported(
+                        "ERR The gateway answers for the whole cluster; connect to the port of a node"))
+                .runs(call -> call.reply().ok());
     }
 
     private CommandSpec sub(String name, int arity, CommandSpec.Body body) {
@@ -362,6 +372,8 @@ public final class RondoCommands {
                 "    Heal the link to <node>.",
                 "LINKS",
                 "    Return the links of this node to the others.",
+                "LOCAL",
+                "    Have this connection served by the node that it was made to, and not by the primary.",
                 "NODES",
                 "    Return the nodes that this one knows of.",
                 "REBALANCE",

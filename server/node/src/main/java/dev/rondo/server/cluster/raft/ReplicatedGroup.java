@@ -114,6 +114,11 @@ final class ReplicatedGroup implements Group {
     }
 
     @Override
+    public boolean hears(NodeId node) {
+        return node.equals(self.id()) || peers.heartbeatOf(node, SILENT_NS) != null;
+    }
+
+    @Override
     public int quorum() {
         return status.voters().size() / 2 + 1;
     }

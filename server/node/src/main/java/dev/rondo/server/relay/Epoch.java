@@ -1,0 +1,132 @@
+package dev.rondo.server.relay;
+
+import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.command.Timer;
+import dev.rondo.server.net.ClientPipe;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.transport.RelayedClient;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A time in which this node sends its clients to one primary, or has none for them. A connection belongs to one epoch
+ * and closes with it, because its state exists only on that primary. Thread-safe.
+ */
+final class Epoch {
+    /** All clients reconnect at once after a failover. Their handshakes must not push out those of Raft. */
+    private static final int MAX_DIALS = 16;
+
+    private static final long DIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Requests that were read may begin for this time after the end. It is shorter than the wait of a switch. */
+    private static final long LAST_REQUESTS_MS = 1000;
+
+    /** A client that has not taken its replies by then is cut off. */
+    private static final long LAST_REPLIES_MS = 30_000;
+
+    final @Nullable Member primary;
+
+    /** The Raft term if this node is the primary; otherwise 0. */
+    final long ownTerm;
+
+    final long beganAtNs = System.nanoTime();
+
+    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final Map<ClientPipe, NodeId> pipes = new ConcurrentHashMap<>();
+    private final Semaphore dials = new Semaphore(MAX_DIALS);
+    private volatile long nextDialAtNs = beganAtNs;
+    private volatile String dialFailure = "it does not answer";
+    private volatile boolean takesRequests = true;
+    private boolean hasEnded;
+
+    Epoch(@Nullable Member primary, long ownTerm) {
+        this.primary = primary;
+        this.ownTerm = ownTerm;
+    }
+
+    boolean isOwn() {
+        return ownTerm > 0;
+    }
+
+    boolean takesRequests() {
+        return takesRequests;
+    }
+
+    /** Adds a connection that this node answers. Returns false if the epoch has ended. */
+    synchronized boolean add(Connection connection) {
+        if (!hasEnded) {
+            connections.add(connection);
+        }
+        return !hasEnded;
+    }
+
+    void remove(Connection connection) {
+        connections.remove(connection);
+    }
+
+    synchronized void add(ClientPipe pipe, NodeId to) {
+        if (hasEnded) {
+            pipe.finish();
+        } else {
+            pipes.put(pipe, to);
+            pipe.whenClosed(() -> pipes.remove(pipe));
+        }
+    }
+
+    /** Whether a client may call the primary now. If so, {@link #endDial} must follow. */
+    boolean tryDial() {
+        return System.nanoTime() - nextDialAtNs >= 0 && dials.tryAcquire();
+    }
+
+    void endDial(@Nullable Throwable failure) {
+        if (failure instanceof IOException) {
+            dialFailure = String.valueOf(failure.getMessage());
+            nextDialAtNs = System.nanoTime() + DIAL_PAUSE_NS;
+        }
+        dials.release();
+    }
+
+    /** Why the last call of the primary has failed. */
+    String dialFailure() {
+        return dialFailure;
+    }
+
+    /** Closes the connections that pass through one of these nodes. */
+    void dropClientsOf(Set<NodeId> lost) {
+        for (Connection connection : connections) {
+            if (connection.origin() instanceof RelayedClient relayed
+                    && lost.contains(relayed.via().id())) {
+                connection.close();
+            }
+        }
+        pipes.forEach((pipe, to) -> {
+            if (lost.contains(to) && pipes.remove(pipe, to)) {
+                pipe.finish();
+            }
+        });
+    }
+
+    /** Closes each connection after its last reply. The result completes when this node has no more to answer. */
+    CompletableFuture<Void> end(Timer timer) {
+        synchronized (this) {
+            hasEnded = true;
+        }
+        timer.after(LAST_REQUESTS_MS, () -> takesRequests = false);
+        timer.after(LAST_REPLIES_MS, () -> connections.forEach(Connection::close));
+        try {
+            pipes.keySet().forEach(ClientPipe::finish);
+            return CompletableFuture.allOf(
+                    connections.stream().map(Connection::finish).toArray(CompletableFuture<?>[]::new));
+        } catch (RejectedExecutionException e) { // the event loops have stopped, and have closed all sockets
+            return CompletableFuture.completedFuture(null);
+        }
+    }
+}

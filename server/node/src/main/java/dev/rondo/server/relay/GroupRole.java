@@ -1,0 +1,191 @@
+package dev.rondo.server.relay;
+
+import dev.rondo.membership.Member;
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.group.Group;
+import dev.rondo.server.group.GroupMember;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * ROLE, FAILOVER and INFO replication of a replicated server. At the replica port every node is a replica, the primary
+ * too. Thread-safe.
+ */
+public final class GroupRole {
+    public static final String FAILOVER_IN_PROGRESS = "ERR FAILOVER already in progress.";
+    public static final String NO_REPLICA = "ERR FAILOVER requires connected replicas.";
+    public static final String NOT_PRIMARY = "ERR FAILOVER is not valid when server is a replica.";
+
+    /** Redis's default for a replica that may be promoted. */
+    private static final int PRIORITY = 100;
+
+    private static final Logger log = LoggerFactory.getLogger(GroupRole.class);
+
+    private final Group group;
+    private final PrimaryRouter router;
+
+    public GroupRole(Group group, PrimaryRouter router) {
+        this.group = group;
+        this.router = router;
+    }
+
+    /** The port for reads from a replica. Without a replica port, the main port leads the reads to the primary. */
+    public static int readPort(Member replica) {
+        return replica.replicaPort() == 0 ? replica.mainPort() : replica.replicaPort();
+    }
+
+    /** A replica with priority 0 is never promoted. */
+    public static int priority(GroupMember replica) {
+        return replica.isVoter() ? PRIORITY : 0;
+    }
+
+    /** Gives ROLE and FAILOVER their meaning in a group. Returns other commands unchanged. */
+    public CommandSpec adapt(CommandSpec spec) {
+        return switch (spec.name()) {
+            case "role" -> spec.runs(this::role);
+            case "failover" -> spec.runs(this::failover);
+            default -> spec;
+        };
+    }
+
+    private void role(Call call) {
+        ReplyWriter reply = call.reply();
+        if (!group.isPrimary() || Client.of(call).isAtReplicaPort()) {
+            Member primary = group.primary();
+            reply.array(5);
+            reply.bulk("slave");
+            reply.bulk(primary == null ? "?" : primary.host());
+            reply.integer(primary == null ? 0 : primary.mainPort());
+            reply.bulk(primary == null ? "connect" : isInSync() ? "connected" : "sync");
+            reply.integer(offset());
+            return;
+        }
+        List<GroupMember> replicas =
+                replicas().stream().filter(GroupMember::isInSync).toList();
+        reply.array(3);
+        reply.bulk("master");
+        reply.integer(offset());
+        reply.array(replicas.size());
+        for (GroupMember replica : replicas) {
+            reply.array(3);
+            reply.bulk(replica.member().host());
+            reply.bulkLong(readPort(replica.member()));
+            reply.bulkLong(replica.offset());
+        }
+    }
+
+    /** As in Redis, OK means that the switch has begun. */
+    private void failover(Call call) {
+        if (call.count() > 1) {
+            throw new CommandException(
+                    call.count() == 2 && Arguments.is(call.argument(1), "abort") && !router.isSwitching()
+                            ? "ERR No failover in progress."
+                            : "ERR FAILOVER takes no options here: the group chooses the replica, and gives up after a few seconds.");
+        }
+        if (Client.of(call).isAtReplicaPort()) {
+            throw new CommandException(NOT_PRIMARY);
+        }
+        beginSwitch(Client.of(call).connection());
+        call.reply().ok();
+    }
+
+    /** Begins to hand the role of the primary over, or throws a {@link CommandException}. */
+    public void beginSwitch(Connection client) {
+        if (router.isSwitching()) {
+            throw new CommandException(FAILOVER_IN_PROGRESS);
+        }
+        if (!group.isPrimary()) {
+            throw new CommandException(NOT_PRIMARY);
+        }
+        if (!group.canSwitch()) {
+            throw new CommandException(NO_REPLICA);
+        }
+        log.info("FAILOVER asked for by {}", client.remoteAddress());
+        group.switchPrimary().whenComplete((primary, failure) -> {
+            if (failure != null) {
+                log.warn("FAILOVER has failed: {}", failure.getMessage());
+            }
+        });
+    }
+
+    /** Writes the fields of INFO replication that Redis has. */
+    public void describe(InfoText text, boolean isAtReplicaPort) {
+        Member primary = group.primary();
+        if (group.isPrimary() && !isAtReplicaPort) {
+            describePrimary(text);
+        } else {
+            describeReplica(text, primary);
+        }
+        text.field("master_failover_state", router.isSwitching() ? "failover-in-progress" : "no-failover")
+                .field(
+                        "master_replid",
+                        (primary == null ? group.self() : primary).id().hex())
+                .field("master_repl_offset", offset())
+                .field("second_repl_offset", -1)
+                .field("repl_backlog_active", 0)
+                .field("repl_backlog_size", 0)
+                .field("repl_backlog_first_byte_offset", 0)
+                .field("repl_backlog_histlen", 0);
+    }
+
+    private void describePrimary(InfoText text) {
+        List<GroupMember> replicas = replicas();
+        text.field("role", "master").field("connected_slaves", replicas.size());
+        for (int i = 0; i < replicas.size(); i++) {
+            GroupMember replica = replicas.get(i);
+            text.field(
+                    "slave" + i,
+                    "ip=" + replica.member().host() + ",port=" + readPort(replica.member()) + ",state="
+                            + (replica.isInSync() ? "online" : "send_bulk") + ",offset=" + replica.offset() + ",lag=0");
+        }
+    }
+
+    private void describeReplica(InfoText text, @Nullable Member primary) {
+        boolean isUp = primary != null && isInSync();
+        text.field("role", "slave")
+                .field("master_host", primary == null ? "?" : primary.host())
+                .field("master_port", primary == null ? 0 : primary.mainPort())
+                .field("master_link_status", isUp ? "up" : "down")
+                .field("master_last_io_seconds_ago", isUp ? 0 : -1)
+                .field("master_sync_in_progress", primary != null && !isUp)
+                .field("slave_repl_offset", offset())
+                .field(
+                        "slave_priority",
+                        own().map(GroupRole::priority).orElse(0).intValue())
+                .field("slave_read_only", true)
+                .field("replica_announced", true)
+                .field("connected_slaves", 0);
+    }
+
+    private boolean isSelf(GroupMember member) {
+        return member.member().id().equals(group.self().id());
+    }
+
+    private Optional<GroupMember> own() {
+        return group.members().stream().filter(this::isSelf).findAny();
+    }
+
+    private boolean isInSync() {
+        return group.isPrimary() || own().filter(GroupMember::isInSync).isPresent();
+    }
+
+    private long offset() {
+        return own().map(GroupMember::offset).orElse(0L);
+    }
+
+    private List<GroupMember> replicas() {
+        return group.members().stream()
+                .filter(each -> each.isUp() && !isSelf(each))
+                .toList();
+    }
+}

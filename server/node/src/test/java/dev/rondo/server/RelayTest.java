@@ -1,0 +1,441 @@
+package dev.rondo.server;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.tls.TestAuthority;
+import dev.rondo.server.resp.Ascii;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * What clients meet at the ports of a replicated server. All tests share one group, and the last ones end its nodes.
+ */
+@Timeout(120)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RelayTest {
+    private static final String PASSWORD = "s3cret";
+    private static final String SENTINEL_PASSWORD = "watchword";
+
+    private record Ports(int replica, int sentinel, int tls, boolean hasSentinelPassword) {}
+
+    @TempDir
+    private static Path folder;
+
+    private static final Map<Integer, Ports> ports = new HashMap<>();
+    private static TestAuthority authority;
+    private static LocalCluster group;
+    private final List<WireClient> clients = new ArrayList<>();
+    private RondoServer primary;
+    private RondoServer replica;
+
+    @BeforeAll
+    static void start() throws IOException, StartException {
+        authority = new TestAuthority(folder).sign("server");
+        group = LocalCluster.start(TestHooks.NONE, 3, RelayTest::directives);
+    }
+
+    private static synchronized List<String> directives(int port) {
+        Ports own = new Ports(PlainNode.freePort(), PlainNode.freePort(), PlainNode.freePort(), ports.size() % 3 == 0);
+        ports.put(port, own);
+        return List.of(
+                "cluster-enabled no",
+                "commit-mode " + System.getProperty("rondo.commit-mode", "raft"),
+                "cluster-secret the-links-use-tls-too",
+                "enable-admin-command local",
+                "primary-wait-timeout 60000",
+                "requirepass " + PASSWORD,
+                "replica-port " + own.replica,
+                "sentinel-port " + own.sentinel,
+                "sentinel-password '" + (own.hasSentinelPassword ? SENTINEL_PASSWORD : "") + "'",
+                "tls-port " + own.tls,
+                "tls-cert-file " + authority.file("server.crt"),
+                "tls-key-file " + authority.file("server.key"),
+                "tls-ca-cert-file " + authority.file("ca.crt"));
+    }
+
+    @AfterAll
+    static void stop() {
+        group.close();
+    }
+
+    @BeforeEach
+    void findRoles() {
+        if (group.nodes().size() == 3) {
+            group.awaitWhole();
+        }
+        primary = group.primary();
+        replica = group.replicas().get(0);
+        for (RondoServer node : group.nodes()) {
+            eventually(() -> primary.group().self().equals(node.group().primary()));
+        }
+    }
+
+    @AfterEach
+    void disconnect() {
+        clients.forEach(WireClient::close);
+    }
+
+    private static void eventually(Callable<Boolean> condition) {
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofMillis(5))
+                .until(condition);
+    }
+
+    private WireClient stranger(int port) {
+        WireClient client = WireClient.to(port);
+        clients.add(client);
+        return client;
+    }
+
+    private WireClient connect(int port) {
+        WireClient client = stranger(port);
+        assertEquals("OK", client.call("AUTH", PASSWORD));
+        return client;
+    }
+
+    private WireClient local(RondoServer node) {
+        WireClient client = stranger(node.port());
+        assertEquals("OK", client.call("RONDO", "LOCAL"));
+        assertEquals("OK", client.call("AUTH", PASSWORD));
+        return client;
+    }
+
+    private static Ports portsOf(RondoServer node) {
+        return ports.get(node.port());
+    }
+
+    private static void assertHas(String part, Object reply) {
+        assertTrue(String.valueOf(reply).contains(part), () -> "no " + part + " in " + reply);
+    }
+
+    private static void assertError(String start, Object reply) {
+        assertTrue(reply instanceof Err error && error.text().startsWith(start), () -> String.valueOf(reply));
+    }
+
+    private static void assertEndsWithoutReply(WireClient client) {
+        assertInstanceOf(
+                EOFException.class,
+                assertThrows(UncheckedIOException.class, client::read).getCause());
+    }
+
+    /** A blocked client and a subscriber. */
+    private List<WireClient> waitersAt(RondoServer node) {
+        WireClient blocked = connect(node.port());
+        String id = blocked.call("CLIENT", "ID").toString();
+        blocked.send("BRPOP", "jobs", "more-jobs", "0");
+        WireClient subscriber = connect(node.port());
+        eventually(() -> subscriber.call("CLIENT", "LIST", "ID", id).toString().contains("flags=b"));
+        subscriber.call("SUBSCRIBE", "silence");
+        return List.of(blocked, subscriber);
+    }
+
+    // ---- any address ----
+
+    @Test
+    void thePrimarySeesTheAddressAndUserOfARelayedClient() {
+        WireClient direct = connect(primary.port());
+        direct.call("ACL", "SETUSER", "reader", "on", ">pw", "~*", "+get");
+        WireClient client = stranger(replica.port());
+        assertError("NOAUTH", client.call("GET", "a"));
+        assertError("NOAUTH", client.call("SHUTDOWN"));
+        assertError("ERR", client.call("RONDO", "LINK", "BACKUP"));
+        assertEquals("OK", client.call("AUTH", "reader", "pw"));
+        assertError("NOPERM", client.call("SHUTDOWN"));
+        assertHas("addr=" + client.address() + " laddr=127.0.0.1:" + replica.port(), direct.call("CLIENT", "LIST"));
+        assertHas(client.address(), direct.call("ACL", "LOG", "1"));
+        assertEquals(1L, direct.call("CLIENT", "KILL", "ADDR", client.address()));
+        assertEndsWithoutReply(client);
+    }
+
+    @Test
+    void aRelayedClientNeedsACertificate() {
+        try (WireClient client = new WireClient(portsOf(replica).tls, authority.client("server"))) {
+            client.call("AUTH", PASSWORD);
+            String large = "x".repeat(1_000_000);
+            assertEquals(large, client.call("ECHO", large));
+            assertHas("tcp_port:" + primary.port(), client.call("INFO", "server"));
+        }
+        assertThrows(UncheckedIOException.class, () -> {
+            try (WireClient client = new WireClient(portsOf(replica).tls, authority.client())) {
+                client.call("AUTH", PASSWORD);
+            }
+        });
+    }
+
+    @Test
+    void inlineCommandsSuppressedRepliesAndAHalfCloseWork() {
+        WireClient client = stranger(replica.port());
+        client.sendRaw(Ascii.bytes(
+                "AUTH " + PASSWORD + "\nCLIENT REPLY OFF\nINCR n\nRONDO HEAL-ALL\nCLIENT REPLY ON\nINCR n\n"));
+        client.shutdownOutput();
+        assertEquals(List.of("OK", "OK", 2L), List.of(client.read(), client.read(), client.read()));
+        assertEndsWithoutReply(client);
+    }
+
+    @Test
+    void pushesAndMonitorLinesArrive() {
+        WireClient cache = connect(replica.port());
+        cache.call("HELLO", "3");
+        cache.call("CLIENT", "TRACKING", "ON");
+        cache.call("GET", "cached");
+        WireClient writer = connect(replica.port());
+        WireClient monitor = connect(replica.port());
+        monitor.call("MONITOR");
+        writer.call("SET", "cached", "1");
+        assertHas("invalidate", cache.read());
+        assertHas(writer.address() + "] \"SET\"", monitor.read());
+    }
+
+    @Test
+    void commandsForANodeActOnTheAddressedOne() {
+        WireClient client = connect(replica.port());
+        assertHas("127.0.0.1:" + primary.port(), client.call("RONDO", "LINKS")); // it lists only the others
+        client.call("MULTI");
+        assertError("ERR Command not allowed", client.call("RONDO", "HEAL-ALL"));
+        assertError("EXECABORT", client.call("EXEC"));
+        assertHas("role:master", client.call("INFO", "replication"));
+        client.sendTogether("SET before 1", "RONDO LOCAL", "INFO");
+        assertEquals(List.of("OK", "OK"), List.of(client.read(), client.read()));
+        Object info = client.read();
+        assertHas("tcp_port:" + replica.port(), info);
+        assertHas("role:slave", info);
+        assertError("READONLY", client.call("SET", "after", "1"));
+    }
+
+    @Test
+    void rondoLocalGivesNoRights() {
+        WireClient early = stranger(replica.port());
+        WireClient late = stranger(replica.port());
+        late.call("PING");
+        for (WireClient client : List.of(early, late)) {
+            assertEquals("OK", client.call("RONDO", "LOCAL"));
+            assertError("NOAUTH", client.call("SHUTDOWN"));
+            assertError("ERR", client.call("RONDO", "LINK", "BACKUP"));
+        }
+    }
+
+    @Test
+    void everyNodeIsAReplicaAtItsReplicaPort() {
+        WireClient writer = connect(replica.port());
+        writer.call("SELECT", "3");
+        writer.call("MSET", "a", "1", "b", "2");
+        assertHas("port=" + portsOf(replica).replica + ",state=online", writer.call("INFO", "replication"));
+        assertHas("[127.0.0.1, " + portsOf(replica).replica, writer.call("ROLE"));
+        for (RondoServer node : List.of(primary, replica)) {
+            WireClient reader = connect(portsOf(node).replica);
+            reader.call("SELECT", "3");
+            eventually(() -> List.of("1", "2").equals(reader.call("MGET", "a", "b")));
+            assertEquals(List.of("0", List.of("a")), reader.call("SCAN", "0", "MATCH", "a", "COUNT", "100000"));
+            assertEquals("1", reader.call("EVAL", "return redis.call('get', 'a')", "0"));
+            assertHas("READONLY", reader.call("EVAL", "return redis.call('del', 'a')", "0"));
+            for (String write : List.of("SET a 2", "MSET a 2 b 3", "FLUSHALL", "BLPOP list 0")) {
+                assertError("READONLY", reader.call(write.split(" ")));
+            }
+            assertHas("[slave, 127.0.0.1, " + primary.port() + ", connected", reader.call("ROLE"));
+            assertHas("master_link_status:up", reader.call("INFO", "replication"));
+        }
+    }
+
+    // ---- switches ----
+
+    /** Sends INCR without waiting for the replies, until the connection ends. Returns the last reply. */
+    private CompletableFuture<Long> count(RondoServer node, String key) {
+        WireClient client = connect(node.port());
+        assertEquals(1L, client.call("INCR", key));
+        client.sendTogether(Collections.nCopies(50, "INCR " + key).toArray(String[]::new));
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    long last = 1;
+                    try {
+                        while (true) {
+                            client.send("INCR", key);
+                            assertEquals(last + 1, client.read());
+                            last++;
+                        }
+                    } catch (UncheckedIOException e) {
+                        assertInstanceOf(EOFException.class, e.getCause());
+                        return last;
+                    }
+                },
+                task -> new Thread(task).start());
+    }
+
+    @Test
+    void inASwitchExactlyTheRequestsWithAReplyHaveRun() {
+        List<WireClient> waiters = new ArrayList<>(waitersAt(primary));
+        waiters.addAll(waitersAt(replica));
+        WireClient admin = local(primary);
+        CompletableFuture<Long> direct = count(primary, "direct");
+        CompletableFuture<Long> relayed = count(replica, "relayed");
+        assertEquals("OK", connect(replica.port()).call("FAILOVER"));
+        List<String> answered = List.of(direct.join().toString(), relayed.join().toString());
+        assertEquals(answered, connect(primary.port()).call("MGET", "direct", "relayed"));
+        waiters.forEach(RelayTest::assertEndsWithoutReply);
+        assertHas("role:slave", admin.call("INFO", "replication"));
+    }
+
+    // ---- Sentinel ----
+
+    private static List<String> addressOf(RondoServer node) {
+        return List.of("127.0.0.1", Integer.toString(node.port()));
+    }
+
+    @Test
+    void sentinelsNameTheNodesAndAnnounceASwitch() {
+        WireClient client = connect(portsOf(replica).sentinel);
+        assertEquals(addressOf(primary), client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"));
+        assertNull(client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "other"));
+        assertError("ERR No such master", client.call("SENTINEL", "REPLICAS", "other"));
+        assertHas("port, " + portsOf(replica).replica, client.call("SENTINEL", "REPLICAS", "mymaster"));
+        assertHas("port, " + portsOf(primary).sentinel, client.call("SENTINEL", "SENTINELS", "mymaster"));
+        assertHas("OK 3 usable Sentinels", client.call("SENTINEL", "CKQUORUM", "mymaster"));
+        assertEquals(List.of("sentinel", List.of("mymaster")), client.call("ROLE"));
+        assertHas("mode=sentinel", client.call("HELLO", "3"));
+        assertHas("flags=master,", client.call("SENTINEL", "MASTERS"));
+        WireClient subscriber = connect(portsOf(primary).sentinel);
+        subscriber.call("SUBSCRIBE", "+switch-master");
+        connect(primary.port()).call("PUBLISH", "+switch-master", "forged");
+
+        assertEquals("OK", client.call("SENTINEL", "FAILOVER", "mymaster"));
+        Object event = subscriber.read();
+        String message = "mymaster 127.0.0.1 " + primary.port() + " 127.0.0.1 "
+                + group.primary().port();
+        assertEquals(List.of("message", "+switch-master", message), event);
+    }
+
+    @Test
+    void aSentinelNeedsALoginForAFailoverAndWithItsOwnPasswordForEverything() {
+        connect(primary.port()).call("ACL", "SETUSER", "app", "on", ">pw", "+@all", "-@admin");
+        connect(primary.port()).call("ACL", "SETUSER", "guest", "on", "nopass");
+        for (RondoServer node : group.nodes()) {
+            WireClient client = stranger(portsOf(node).sentinel);
+            assertError("NOAUTH", client.call("SENTINEL", "FAILOVER", "mymaster"));
+            assertError("WRONGPASS", client.call("AUTH", "wrong"));
+            if (portsOf(node).hasSentinelPassword) {
+                assertError("WRONGPASS", client.call("AUTH", "guest", "any"));
+                assertError("NOAUTH", client.call("SENTINEL", "MASTERS"));
+                assertEquals("OK", client.call("AUTH", SENTINEL_PASSWORD));
+            }
+            assertHas("status=ok", client.call("INFO"));
+            assertError("ERR unknown command", client.call("GET", "a"));
+            assertError("ERR A client of a sentinel", client.call("SUBSCRIBE", "x".repeat(65)));
+            assertEquals("OK", client.call("AUTH", "app", "pw"));
+            assertError("NOPERM", client.call("SENTINEL", "FAILOVER", "mymaster"));
+        }
+    }
+
+    @Test
+    void theCommandsOfTheManualWork() throws IOException {
+        String page = Files.readString(Path.of("../docs/operating/connecting.md"));
+        Matcher example =
+                Pattern.compile("(?m)^redis-cli -p (\\d+) (.*?) +# (\\S+)").matcher(page);
+        int count = 0;
+        for (; example.find(); count++) {
+            Map<String, Integer> real = Map.of(
+                    "7002", replica.port(), "7102", portsOf(replica).replica, "26379", portsOf(replica).sentinel);
+            assertHas(
+                    example.group(3),
+                    connect(real.get(example.group(1))).call(example.group(2).split(" ")));
+            if (example.group(2).contains("FAILOVER")) {
+                eventually(() -> !primary.group().isPrimary());
+                findRoles();
+            }
+        }
+        assertEquals(
+                page.lines().filter(line -> line.startsWith("redis-cli -p")).count(), count);
+    }
+
+    // ---- faults ----
+
+    @Test
+    @Order(Integer.MAX_VALUE - 2)
+    void bothNodesDropTheClientsOfABrokenLink() {
+        List<WireClient> waiters = waitersAt(replica);
+        WireClient direct = connect(primary.port());
+        WireClient admin = local(replica);
+        assertEquals("OK", admin.call("RONDO", "BREAK-LINK", "127.0.0.1:" + primary.port()));
+        waiters.forEach(RelayTest::assertEndsWithoutReply);
+        eventually(() -> direct.call("INFO", "clients").toString().contains("blocked_clients:0"));
+        WireClient patient = stranger(replica.port());
+        patient.send("AUTH", PASSWORD);
+        admin.call("RONDO", "HEAL-ALL");
+        assertEquals("OK", patient.readPatiently());
+        assertEquals("PONG", patient.call("PING"));
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE - 1)
+    void aClientThatComesDuringAnElectionWaitsForTheNewPrimary() {
+        List<WireClient> waiters = waitersAt(replica);
+        group.kill(primary);
+        for (RondoServer node : group.nodes()) {
+            assertEquals("OK", connect(node.port()).call("SET", "after", "election"));
+        }
+        waiters.forEach(RelayTest::assertEndsWithoutReply);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void withoutAMajorityNobodyHangsAndShutdownStillWorks() {
+        List<WireClient> waiters = new ArrayList<>(waitersAt(primary));
+        WireClient subscriber = connect(portsOf(primary).sentinel);
+        subscriber.call("SUBSCRIBE", "+switch-master");
+        waiters.add(subscriber);
+        WireClient admin = local(primary);
+        for (RondoServer node : group.replicas()) {
+            String key = "through-" + node.port();
+            CompletableFuture<Long> relayed = count(node, key);
+            WireClient client = connect(node.port());
+            client.send("SHUTDOWN");
+            assertEndsWithoutReply(client);
+            assertEquals(
+                    relayed.join().toString(), connect(portsOf(primary).replica).call("GET", key));
+            eventually(() -> !node.isRunning());
+        }
+        waiters.forEach(RelayTest::assertEndsWithoutReply);
+        WireClient sentinel = connect(portsOf(primary).sentinel);
+        assertNull(sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"));
+        assertError("NOQUORUM 1 usable", sentinel.call("SENTINEL", "CKQUORUM", "mymaster"));
+
+        assertEquals("OK", admin.call("CONFIG", "SET", "primary-wait-timeout", "100"));
+        WireClient client = connect(primary.port());
+        client.sendTogether("SELECT 1", "FLUSHDB");
+        assertError("LOADING No primary: this node does not reach a majority", client.read());
+        assertEndsWithoutReply(client);
+        assertHas("relay_refused_clients:1", admin.call("INFO", "replication"));
+        assertError("NOAUTH", stranger(primary.port()).call("SHUTDOWN"));
+        connect(primary.port()).send("SHUTDOWN");
+        eventually(() -> !primary.isRunning());
+    }
+}

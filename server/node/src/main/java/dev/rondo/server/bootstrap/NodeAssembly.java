@@ -483,7 +483,8 @@ final class NodeAssembly {
     /** Lets in the gateways of other nodes, and opens the port of this node's own one if it has one. */
     private void open(ClusterService of, Gateway own, Info info) {
         of.transport().accept(Purpose.GATEWAY, listener.loops(), (caller, link) -> listener.acceptFromNode(link));
-        own.countSubscribers(housekeeping);
+        own.countSubscribers();
+        housekeeping.every(Gateway.TICK_MS, own::tick);
         int port = config.get(Config.GATEWAY_PORT);
         if (port > 0) {
             listener.alsoOn(port, own::newHandler);

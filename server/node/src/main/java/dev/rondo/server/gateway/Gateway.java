@@ -2,7 +2,6 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
-import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
@@ -21,6 +20,8 @@ import java.util.stream.Collectors;
  * this object, because it also lets in the gateways of other nodes. Thread-safe.
  */
 public final class Gateway {
+    public static final long TICK_MS = 200;
+
     /** The channels of all other nodes may take this fraction of the heap: 1/32. */
     private static final int PARTS_OF_HEAP = 32;
 
@@ -42,14 +43,18 @@ public final class Gateway {
     }
 
     /** Begins to exchange the numbers of subscribers with the other nodes. */
-    public void countSubscribers(Housekeeping housekeeping) {
+    public void countSubscribers() {
         parts.broker().remote(subscribers);
         topology.transport()
                 .receive(
                         Purpose.SUBSCRIBERS,
                         (from, message, length) ->
                                 subscribers.received(from, CountMessage.parser().parseFrom(message, 0, length)));
-        housekeeping.every(SubscriberCounts.TICK_MS, subscribers::tick);
+    }
+
+    /** Must be called every {@link #TICK_MS}, by one thread. */
+    public void tick() {
+        subscribers.tick();
     }
 
     /** The subcommands of RONDO for the gateways of other nodes. */

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * asking anybody, also in a script. Nodes exchange these numbers only while one of them has a gateway. Thread-safe.
  */
 final class SubscriberCounts implements RemoteSubscribers {
-    static final long TICK_MS = 200;
-
     private static final long KNOWN_TIMEOUT_MS = 2000;
 
     /** The other nodes. No method blocks. */

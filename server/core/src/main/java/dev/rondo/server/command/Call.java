@@ -473,15 +473,20 @@ public final class Call extends Invocation {
             return entry;
         }
         if (entry.isExpired(expiryTimeMs())) {
-            if (home.isPrimary()) {
+            if (mayMaintain(home)) {
                 maintenance.remove(home, entry);
             }
             return null;
         }
-        if (entry.earliestPartExpiryMs() < expiryTimeMs() && home.isPrimary()) {
+        if (entry.earliestPartExpiryMs() < expiryTimeMs() && mayMaintain(home)) {
             return maintenance.removeParts(home, entry) ? entry : null;
         }
         return entry;
+    }
+
+    /** Whether this node makes the changes of {@link #maintenance} in a slot. A replica gets them as effects. */
+    public boolean mayMaintain(Slot home) {
+        return home.isPrimary() && !databases().isReplica();
     }
 
     /** Changes that no client has requested, such as expiry. */

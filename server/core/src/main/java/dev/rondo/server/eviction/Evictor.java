@@ -227,7 +227,7 @@ public final class Evictor {
         }
     }
 
-    private static boolean isFree(Slot slot) {
-        return slot.isPrimary() && !slot.isOccupied();
+    private boolean isFree(Slot slot) {
+        return slot.isPrimary() && !slot.isOccupied() && !databases.isReplica();
     }
 }

@@ -27,6 +27,8 @@ public final class Databases {
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
+    private volatile GroupRole groupRole = GroupRole.NONE;
+    private volatile String source = "";
     private volatile @Nullable LongPredicate isAgreed; // null if the clock of this node decides alone
 
     /**
@@ -84,6 +86,29 @@ public final class Databases {
             slot.unlock();
         }
         return keyspace;
+    }
+
+    public GroupRole groupRole() {
+        return groupRole;
+    }
+
+    public void groupRole(GroupRole role) {
+        groupRole = role;
+    }
+
+    /** Whether this node belongs to a replicated server and is not its primary. It must not change keys by itself. */
+    public boolean isReplica() {
+        GroupRole role = groupRole;
+        return role == GroupRole.REPLICA || role == GroupRole.LOADING;
+    }
+
+    /** The Redis server that the keys follow, with the position in its stream; empty if there is none. */
+    public String source() {
+        return source;
+    }
+
+    public void source(String newSource) {
+        source = newSource;
     }
 
     /** The types that keys can have. */

@@ -32,6 +32,7 @@ import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.cluster.raft.PlacementSettings;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.raft.ShardedData;
+import dev.rondo.server.cluster.raft.replicated.ReplicatedData;
 import dev.rondo.server.cluster.safety.LocalNode;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.status.ClusterInfo;
@@ -174,6 +175,7 @@ final class NodeAssembly {
         this.replayer = new Replayer(databases, () -> node().commands(), stats);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(), this::holdBack);
         this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
+        this.scripts = new ScriptLanes(this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.group = raft == null ? null : raft.group();
         this.groupPorts = cluster == null || group == null
@@ -184,7 +186,6 @@ final class NodeAssembly {
         this.safety = cluster == null ? null : newSafetyCheck(cluster);
         Users users = new Users();
         Clients clients = new Clients(clock, users);
-        this.scripts = new ScriptLanes(this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         this.state = cluster == null ? null : rollback.add(clusterState(cluster), ClusterState::close);
         NetworkStats network = new NetworkStats();
         Info info = new Info();
@@ -472,8 +473,11 @@ final class NodeAssembly {
                         shards(), ofSafety, () -> node().observers().load().slots())
                 .commands());
         commands.addAll(new RondoCommands(cluster, ofSafety, config, ofRondo).commands());
-        commands.addAll(
-                new ReplicationCommands(shards(), new AofSyncState(storage)).commands(config.get(Config.COMMIT_MODE)));
+        ReplicationCommands ofReplication = new ReplicationCommands(shards(), new AofSyncState(storage));
+        if (raft != null && raft.data() instanceof ReplicatedData data) {
+            ofReplication.waitFor(data.writes());
+        }
+        commands.addAll(ofReplication.commands(config.get(Config.COMMIT_MODE)));
         if (groupPorts != null) {
             commands.replaceAll(groupPorts::adapt);
         }
@@ -607,6 +611,13 @@ final class NodeAssembly {
     }
 
     private GroupData groupData(GroupParts parts) {
+        if (!isSharded()) {
+            return new ReplicatedData(
+                    parts,
+                    new ReplicatedData.Commands(() -> node().commands(), stats, scripts, pauseGate, watchdog),
+                    new ConfiguredCommits(config),
+                    ReplicatedData.optionsFor(config.get(Config.COMMIT_MODE)));
+        }
         return new ShardedData(
                 parts,
                 requireNonNull(cluster),

@@ -373,6 +373,11 @@ public final class Client implements Caller, Receiver {
         return isAtReplicaPort;
     }
 
+    /** Whether the client wants the data of this node, also if it is outdated. */
+    public boolean readsLocally() {
+        return isAtReplicaPort || isLocal;
+    }
+
     /** Must be called before the first request. */
     public void atReplicaPort() {
         isAtReplicaPort = true;

@@ -11,6 +11,7 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotTransactions;
 import dev.rondo.server.eviction.Evictor;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -43,6 +44,7 @@ final class Admission {
     }
 
     private final Node node;
+    private final Databases databases;
     private final Ownership ownership;
     private final ServingLease lease;
     private final CommitMode commitMode;
@@ -56,6 +58,7 @@ final class Admission {
 
     Admission(Node node, Execution execution) {
         this.node = node;
+        this.databases = node.databases();
         this.ownership = node.ownership();
         this.lease = ownership.lease();
         this.commitMode = node.commitMode();
@@ -120,12 +123,35 @@ final class Admission {
     }
 
     /** Whether a client may wait on this node for keys of the locked slot. */
-    static boolean mayWait(Client client, CommandSpec spec, Slot slot) {
+    boolean mayWait(Client client, CommandSpec spec, Slot slot) {
         return switch (slot.role()) {
-            case PRIMARY, PARKED -> !client.isAtReplicaPort();
+            case PRIMARY, PARKED -> !seesOnlyReplicas(client);
             case REPLICA -> slot.isInSync() && spec.slotUse().mayUseReplica(client);
             case ABSENT -> false;
         };
+    }
+
+    /** Whether the client must not use the slots that this node serves. A replicated server has no other slots. */
+    private boolean seesOnlyReplicas(Client client) {
+        return client.isAtReplicaPort() && ownership.isCluster();
+    }
+
+    /** Whether a waiting client may take what a key of the locked slot has for it. */
+    boolean mayTake(Client client, CommandSpec spec, Slot slot) {
+        return databases.isReplica()
+                ? !spec.is(Flag.WRITE) && !storage.isLoading()
+                : slot.isPrimary() || mayWait(client, spec, slot);
+    }
+
+    /** Whether a request must get the error READONLY. A sharded cluster redirects a write with keys instead. */
+    boolean isWriteToReplica(Client client, CommandSpec spec) {
+        if (databases.isReplica()) {
+            return spec.is(Flag.WRITE)
+                    || execution.isExec(spec)
+                            && client.transaction().queue().stream()
+                                    .anyMatch(queued -> queued.spec().is(Flag.WRITE));
+        }
+        return client.isAtReplicaPort() && spec.is(Flag.WRITE) && !(spec.hasKeys() && ownership.isCluster());
     }
 
     /** Whether a pause holds the request back. If so, the client is suspended. */
@@ -288,7 +314,10 @@ final class Admission {
     /** Checks that this node serves the slot, and can accept what the request writes. */
     private Verdict admitOwned(
             Client client, CommandSpec spec, SlotUse use, Slot slot, byte[][] arguments, ReplyWriter reply) {
-        boolean isPrimary = slot.isPrimary() && !client.isAtReplicaPort();
+        if (databases.isReplica() && (storage.isLoading() || isWriteToReplica(client, spec))) { // since the first gates
+            return reject(client, spec, reply, storage.isLoading() ? Errors.LOADING : Errors.READ_ONLY_REPLICA);
+        }
+        boolean isPrimary = slot.isPrimary() && !seesOnlyReplicas(client);
         if (!isPrimary && !mayUseCopy(client, use, slot)) {
             return redirect(client, slot, arguments, reply);
         }

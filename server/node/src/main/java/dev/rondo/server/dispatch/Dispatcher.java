@@ -289,6 +289,9 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         if (request != null && error != null) {
             RequestOrder.failed(client, request, error);
         }
+        if (held != null && client.readsLocally()) {
+            held.ledger().readLocally(firstCommit);
+        }
         if (held != null && held.ledger().size() > firstCommit) {
             UnconfirmedReads.Read read =
                     RequestOrder.committed(client, request, held.ledger(), firstCommit, reply.size() > start);
@@ -409,7 +412,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             execution.reject(client, spec, reply, "ERR Replica can't interact with the keyspace");
             return;
         }
-        if (client.isAtReplicaPort() && spec.is(Flag.WRITE) && !spec.hasKeys()) {
+        if (admission.isWriteToReplica(client, spec)) {
             execution.reject(client, spec, reply, Errors.READ_ONLY_REPLICA);
             return;
         }

@@ -119,7 +119,7 @@ final class KeyWaits {
             Slot slot = blocked.keyspace().slotOf(key);
             slot.lock();
             try {
-                if (!Admission.mayWait(blocked.client(), blocked.spec(), slot)) {
+                if (!admission.mayWait(blocked.client(), blocked.spec(), slot)) {
                     return node.ownership().refusal(slot.index(), blocked.client());
                 }
                 if (ledger != null) {
@@ -163,7 +163,7 @@ final class KeyWaits {
     void redirect(BlockedClient blocked, Slot slot) {
         slot.lock();
         try {
-            if (blocked.isOver() || Admission.mayWait(blocked.client(), blocked.spec(), slot)) {
+            if (blocked.isOver() || admission.mayWait(blocked.client(), blocked.spec(), slot)) {
                 return;
             }
             if (node.ownership().isDue(slot)) { // this node may serve the slot again soon, or learn who does
@@ -226,7 +226,7 @@ final class KeyWaits {
             if (blocked.isOver()) {
                 done.add(blocked);
             } else if (blocked.keyWait().taker().isReady(entry)
-                    && (slot.isPrimary() || Admission.mayWait(blocked.client(), blocked.spec(), slot))) {
+                    && admission.mayTake(blocked.client(), blocked.spec(), slot)) {
                 complete = isTargetLocked(blocked, slot, borrowed);
                 if (!complete) {
                     break;

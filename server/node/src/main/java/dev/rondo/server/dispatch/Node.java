@@ -59,7 +59,9 @@ public record Node(
      * paused, or while another node may have replaced it without its knowledge.
      */
     boolean mayRemoveKeys() {
-        return pauseGate.isOpen() && !ownership.lease().isOver(System.nanoTime(), clock.nowMs());
+        return pauseGate.isOpen()
+                && !databases.isReplica()
+                && !ownership.lease().isOver(System.nanoTime(), clock.nowMs());
     }
 
     /** Creates an evictor for one thread. */

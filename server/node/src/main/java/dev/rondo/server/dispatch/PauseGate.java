@@ -20,6 +20,8 @@ public final class PauseGate {
         SHUTDOWN,
         /** A snapshot waits for the end of the running scripts. */
         SNAPSHOT,
+        /** Too many writes of a replicated server are not committed. */
+        BACKLOG,
         /** The AOF is too far behind. */
         DISK
     }

@@ -279,6 +279,23 @@ public final class ScriptLanes {
         }
     }
 
+    /**
+     * As {@link #betweenScripts}, for the changes that a replica takes from the log. It kills an overdue script, so that no client can stop the replication.
+     */
+    public void aheadOfScripts(Runnable action) throws InterruptedException {
+        while (!permit.tryAcquire(TimeUnit.NANOSECONDS.toMillis(POLL_NS))) {
+            if (closed) {
+                throw new InterruptedException("the node stops");
+            }
+            overdue().forEach(ScriptRun::killOnReplica);
+        }
+        try {
+            action.run();
+        } finally {
+            permit.release();
+        }
+    }
+
     private synchronized void start() {
         if (!lanes.isEmpty() || closed) {
             return;

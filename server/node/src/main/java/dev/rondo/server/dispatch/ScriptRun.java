@@ -9,6 +9,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
@@ -54,6 +55,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private final ScriptRunner runner;
     private final ScriptRequest request;
     private final LongSupplier thresholdMs;
+    private final GroupRole role; // at the start, so that a failover refuses no write in the middle of the script
+
     private final long startedAtNs = System.nanoTime();
     private final ReservedSlots kept = new ReservedSlots(this);
     private final SlotLocks locks = new SlotLocks();
@@ -78,6 +81,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         this.runner = runner;
         this.request = request;
         this.thresholdMs = thresholdMs;
+        this.role = runner.groupRole();
     }
 
     /** Returns the script run that the present command of a call belongs to. */
@@ -121,6 +125,12 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     /** Ends the script because the node stops. None of its effects are committed. */
     synchronized void abort() {
         aborted = true;
+        killed = true;
+        look.run();
+    }
+
+    /** Ends the script even if it has written. Only for a node that will roll these writes back. */
+    synchronized void killOnReplica() {
         killed = true;
         look.run();
     }
@@ -363,6 +373,12 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
 
     /** Runs a command of a script, or of a transaction with scripts. Returns the error if it can't run, else null. */
     @Nullable String run(CommandSpec spec, byte[][] command, ReplyWriter reply) {
+        if (role == GroupRole.LOADING) {
+            return "-" + Errors.LOADING;
+        }
+        if (role == GroupRole.REPLICA && spec.is(Flag.WRITE)) {
+            return "-" + Errors.READ_ONLY_REPLICA;
+        }
         if (spec.is(Flag.WRITE) && !beginWrite()) {
             return Interpreter.KILLED;
         }

@@ -13,6 +13,7 @@ import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -462,7 +463,7 @@ public final class ScriptRunner {
         ScriptRun run = ScriptRun.of(call);
         run(onlyReads || !script.mayWrite(), mayGrow, mayCrossSlots, (arguments, host, to) -> {
             interpreter.run(script, arguments, keys, host, to);
-            script.habits().ran(run.isLocal(), interpreter.wasShort() && !run.hasStrayed());
+            script.habits().ran(run.isLocal(), interpreter.wasShort() && !(cluster && run.hasStrayed()));
         });
     }
 
@@ -567,6 +568,10 @@ public final class ScriptRunner {
     /** Returns the error if the client of the script may not run a command; null if it may. */
     @Nullable String refusal(CommandSpec spec, byte[][] command) {
         return node.access().refusalInScript(Client.of(call), spec, command, execution.nowMs());
+    }
+
+    GroupRole groupRole() {
+        return databases.groupRole();
     }
 
     boolean isCluster() {

@@ -8,6 +8,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.aof.AofCommits;
 import dev.rondo.server.persistence.aof.AofJournal;
@@ -171,7 +172,7 @@ public final class Storage {
 
     /** Whether all requests may run, as far as the disk is concerned. Costs little. */
     public boolean isHealthy() {
-        return !isLoading && !snapshots.hasFailed() && aof.failure() == null;
+        return !isLoading() && !snapshots.hasFailed() && aof.failure() == null;
     }
 
     /** The error for writes if they can't be kept on disk; null if they can. */
@@ -344,7 +345,7 @@ public final class Storage {
 
     /** Whether the keys are still being loaded. */
     public boolean isLoading() {
-        return isLoading;
+        return isLoading || databases.groupRole() == GroupRole.LOADING;
     }
 
     /** The last load; null if nothing was loaded. */

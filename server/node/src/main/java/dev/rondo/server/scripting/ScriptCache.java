@@ -34,6 +34,13 @@ public final class ScriptCache {
         }
     }
 
+    /** Learns of the scripts from EVAL. Called without the monitor of the cache, and must not block. */
+    public interface Listener {
+        default void added(byte[] body) {}
+
+        default void flushed() {}
+    }
+
     private final long maxEvaluatedBytes;
     private final Map<String, Cached> loaded = new HashMap<>();
     private final LinkedHashMap<String, Cached> evaluated = new LinkedHashMap<>(16, 0.75f, true);
@@ -44,6 +51,7 @@ public final class ScriptCache {
     private long loadedBytes;
     private long evaluatedBytes;
     private long evicted;
+    private volatile Listener listener = new Listener() {};
 
     public ScriptCache() {
         this(Runtime.getRuntime().maxMemory() / PARTS_OF_HEAP);
@@ -82,6 +90,9 @@ public final class ScriptCache {
         }
         Script script = known != null ? known : Script.of(sha1, body);
         add(script, stays);
+        if (!stays) {
+            listener.added(body);
+        }
         return script;
     }
 
@@ -163,13 +174,27 @@ public final class ScriptCache {
     }
 
     /** Forgets every script. */
-    public synchronized void flush() {
+    public void flush() {
+        clear();
+        listener.flushed();
+    }
+
+    private synchronized void clear() {
         sources.clear();
         loaded.clear();
         evaluated.clear();
         byText.clear();
         loadedBytes = 0;
         evaluatedBytes = 0;
+    }
+
+    /** The texts of the scripts from EVAL, the least recently used one first. */
+    public synchronized List<byte[]> evaluatedBodies() {
+        return evaluated.values().stream().map(each -> each.script.body()).toList();
+    }
+
+    public void listener(Listener newListener) {
+        listener = newListener;
     }
 
     public synchronized int size() {

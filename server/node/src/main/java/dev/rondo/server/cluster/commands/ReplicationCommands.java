@@ -15,6 +15,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.replication.primary.ReplicationProgress;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.BitSet;
@@ -24,17 +25,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * WAIT, WAITAOF and ROLE. WAIT blocks a client until enough replicas have its writes. The writes may be in slots with
  * different replicas. The reply is the number of replicas that each of the writes has reached. WAITAOF waits for the
- * append-only file of this node. Replicas don't tell what they have on disk, so none of them ever satisfies WAITAOF.
+ * append-only file of this node. In a replicated server, both commands wait for the Raft log.
  */
 public final class ReplicationCommands {
-    /** The position of a request that does not wait for the disk. */
-    private static final long ANY_POSITION = Long.MIN_VALUE;
 
     /** The AOF of this node. Thread-safe. */
     public interface LocalAof {
@@ -54,14 +55,8 @@ public final class ReplicationCommands {
      * What a client waits for.
      *
      * @param progress of its writes to the replicas; null if that is not tracked
-     * @param fixedCount the number of other nodes that have the writes, if there is no progress
-     * @param position in the log of this node; 0 if it does not wait for the log
      */
-    private record Goal(@Nullable ReplicationProgress progress, int fixedCount, long replicas, long position) {
-        int reached() {
-            return progress == null ? fixedCount : progress.replicas();
-        }
-    }
+    private record Goal(@Nullable ReplicationProgress progress, BooleanSupplier isReached) {}
 
     /** How often waiting clients check which replicas follow the slots. */
     private static final long LOOK_MS = 100;
@@ -82,7 +77,7 @@ public final class ReplicationCommands {
         }
 
         void finishIfSatisfied() {
-            if (isReached(goal)) {
+            if (goal.isReached.getAsBoolean()) {
                 end(answer);
             }
         }
@@ -130,6 +125,7 @@ public final class ReplicationCommands {
 
     private final @Nullable ClusterService cluster;
     private final LocalAof log;
+    private WriteProgress.@Nullable Source groupLog; // null unless the server is replicated; set before it serves
     private final Map<Client, Waiter> waiters = new ConcurrentHashMap<>();
     private final AtomicBoolean isLookScheduled = new AtomicBoolean();
 
@@ -141,6 +137,12 @@ public final class ReplicationCommands {
         if (cluster != null) {
             cluster.replication().whenAcknowledged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
         }
+    }
+
+    /** Lets both commands wait for the log of a replicated server. */
+    public void waitFor(WriteProgress.Source writes) {
+        groupLog = writes;
+        writes.whenProgressed(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
     }
 
     public List<CommandSpec> commands(String commitMode) {
@@ -197,14 +199,17 @@ public final class ReplicationCommands {
         reply.integer(-1);
     }
 
-    private static void refuseAtReplicaPort(Call call, String command) {
-        if (Client.of(call).isAtReplicaPort()) {
+    /** Refuses the command at a replica. Returns the progress of the writes if the server is replicated. */
+    private @Nullable WriteProgress beginWait(Call call, String command) {
+        WriteProgress writes = groupLog == null ? null : groupLog.writesSoFar();
+        if (Client.of(call).isAtReplicaPort() || groupLog != null && writes == null) {
             throw new CommandException("ERR " + command + " cannot be used with replica instances.");
         }
+        return writes;
     }
 
     private void await(Call call) {
-        refuseAtReplicaPort(call, "WAIT");
+        WriteProgress writes = beginWait(call, "WAIT");
         long replicas = call.longArgument(1);
         long timeoutMs = timeoutMs(call.argument(2));
         BitSet written = Client.of(call).writtenSlots();
@@ -213,17 +218,15 @@ public final class ReplicationCommands {
         ReplicationProgress progress = cluster == null || byQuorum
                 ? null
                 : cluster.replication().progress(written == null ? new BitSet() : written);
-        Goal goal = new Goal(progress, fixedCount, replicas, ANY_POSITION);
-        await(call, goal, timeoutMs, reply -> reply.integer(goal.reached()));
+        IntSupplier inShards = progress == null ? () -> fixedCount : progress::replicas;
+        IntSupplier reached = writes == null ? inShards : writes::replicasThatReceived;
+        Goal goal = new Goal(progress, () -> reached.getAsInt() >= replicas);
+        await(call, goal, timeoutMs, reply -> reply.integer(reached.getAsInt()));
     }
 
-    private boolean isReached(Goal goal) {
-        return goal.reached() >= goal.replicas && log.synced() >= goal.position;
-    }
-
-    /** Waits until the timeout if any replica is required. */
+    /** Only the replicas of a replicated server count. Elsewhere, a request for replicas waits until its timeout. */
     private void awaitFiles(Call call) {
-        refuseAtReplicaPort(call, "WAITAOF");
+        WriteProgress writes = beginWait(call, "WAITAOF");
         long local = call.longArgument(1);
         if (local < 0 || local > 1) {
             throw new CommandException("ERR value is out of range, value must between 0 and 1");
@@ -231,11 +234,22 @@ public final class ReplicationCommands {
         long replicas =
                 Arguments.toLong(call.argument(2), 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
         long timeoutMs = timeoutMs(call.argument(3));
+        if (writes != null) {
+            Goal goal = new Goal(
+                    null, () -> writes.replicasThatSynced() >= replicas && (local == 0 || writes.isSyncedLocally()));
+            await(call, goal, timeoutMs, reply -> {
+                reply.array(2);
+                reply.integer(writes.isSyncedLocally() ? 1 : 0);
+                reply.integer(writes.replicasThatSynced());
+            });
+            return;
+        }
         if (local > 0 && !log.isOn()) {
             throw new CommandException("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
         }
         long position = log.position();
-        await(call, new Goal(null, 0, replicas, local > 0 ? position : ANY_POSITION), timeoutMs, reply -> {
+        Goal goal = new Goal(null, () -> replicas == 0 && (local == 0 || log.synced() >= position));
+        await(call, goal, timeoutMs, reply -> {
             reply.array(2);
             reply.integer(log.isOn() && log.synced() >= position ? 1 : 0);
             reply.integer(0);
@@ -253,7 +267,7 @@ public final class ReplicationCommands {
 
     private void await(Call call, Goal goal, long timeoutMs, Consumer<ReplyWriter> answer) {
         Client client = Client.of(call);
-        if (isReached(goal) || !call.mayWait()) {
+        if (goal.isReached.getAsBoolean() || !call.mayWait()) {
             answer.accept(call.reply());
             return;
         }

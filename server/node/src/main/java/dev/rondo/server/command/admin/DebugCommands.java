@@ -8,6 +8,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
@@ -170,6 +171,9 @@ public final class DebugCommands {
             byte[] text = Ascii.bytes("value:" + i);
             byte[] value = size == 0 ? text : Arrays.copyOf(text, (int) size);
             call.servedSlots().in(call.keyspace().slotOf(key), slot -> {
+                if (call.databases().isReplica()) {
+                    throw new CommandException(Errors.READ_ONLY_REPLICA);
+                }
                 if (call.peek(slot, key) == null) {
                     call.put(slot, key, StringValue.of(value), Entry.NO_EXPIRY);
                     call.propagate(slot, SET, key, value);

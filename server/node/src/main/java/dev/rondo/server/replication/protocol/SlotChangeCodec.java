@@ -7,14 +7,12 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import java.util.Arrays;
 
 /**
  * Changes of slots as bytes, for the Raft log. Every node that applies the changes of a slot in their order has the
  * same keys, with the same versions. Thread-safe.
  */
 public final class SlotChangeCodec {
-    private static final int LENGTH_BYTES = 4;
 
     private final EffectApplier applier;
     private final DataTypes types;
@@ -29,7 +27,7 @@ public final class SlotChangeCodec {
     public byte[] of(Effects effects, long nowMs) {
         RecordWriter record = writers.get();
         EffectsRecord.write(record, effects, nowMs);
-        return bytes(record);
+        return record.content();
     }
 
     /** Returns a change that replaces all keys of a slot by the present ones of the (locked) slot. */
@@ -37,11 +35,7 @@ public final class SlotChangeCodec {
         RecordWriter record = EffectsRecord.begin(writers.get(), RecordKind.STATES, slot);
         slot.forEach(entry -> KeyState.write(record, entry));
         record.end();
-        return bytes(record);
-    }
-
-    private static byte[] bytes(RecordWriter record) {
-        return Arrays.copyOfRange(record.array(), LENGTH_BYTES, record.size());
+        return record.content();
     }
 
     /** The slot that the change belongs to. */

@@ -24,11 +24,16 @@ public final class RecordWriter {
 
     /** Starts a record and discards the previous one. */
     public RecordWriter begin(RecordKind kind) {
+        return begin(kind.code);
+    }
+
+    /** As the other method, for a log with its own kinds of records. */
+    public RecordWriter begin(byte kind) {
         if (bytes.length > KEPT_BYTES) {
             bytes = new byte[KEPT_BYTES];
         }
         size = LENGTH_BYTES;
-        return put(kind.code);
+        return put(kind);
     }
 
     /** Writes the length. The record is {@code array()[0..size())} until the next {@link #begin}. */
@@ -38,6 +43,11 @@ public final class RecordWriter {
         bytes[1] = (byte) (length >>> 16);
         bytes[2] = (byte) (length >>> 8);
         bytes[3] = (byte) length;
+    }
+
+    /** A copy of the record without its length. */
+    public byte[] content() {
+        return Arrays.copyOfRange(bytes, LENGTH_BYTES, size);
     }
 
     public byte[] array() {

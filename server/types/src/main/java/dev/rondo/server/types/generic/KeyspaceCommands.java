@@ -11,10 +11,12 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.keyspace.Database;
+import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.resp.Ascii;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,6 +25,8 @@ import java.util.function.Predicate;
 /** Commands on whole databases: their size, and emptying, selecting and swapping them. */
 final class KeyspaceCommands {
     private static final String NO_SWAP = "ERR SWAPDB is not allowed in cluster mode";
+
+    private static final byte[] FLUSHDB = Ascii.bytes("FLUSHDB");
 
     private KeyspaceCommands() {}
 
@@ -132,18 +136,22 @@ final class KeyspaceCommands {
     private static void flushTogether(Call call, List<Keyspace> keyspaces) {
         changeTogether(call, keyspaces, locks -> {
             for (Slot slot : locks.all()) {
+                call.servedSlots().keep(slot); // also an empty one, or a later write could precede this effect
                 if (slot.size() > 0) {
-                    call.servedSlots().keep(slot);
                     call.clear(slot);
                 }
             }
             call.flushed();
+            if (call.databases().groupRole() == GroupRole.NONE) {
+                call.propagate(locks.first(), call.arguments());
+            } else { // a replica must not flush a database that another client has created meanwhile
+                keyspaces.forEach(each -> call.propagate(each.slot(0), FLUSHDB));
+            }
         });
     }
 
     /**
-     * Locks every slot of some databases. So nobody sees a partial change, and no command is in progress during it. The
-     * request itself is the effect.
+     * Locks every slot of some databases. So nobody sees a partial change, and no command is in progress during it.
      */
     private static void changeTogether(Call call, List<Keyspace> keyspaces, Consumer<SlotLocks> change) {
         SlotLocks locks = new SlotLocks();
@@ -153,7 +161,6 @@ final class KeyspaceCommands {
             locks.all().forEach(call.servedSlots()::checkVacant);
             call.commitAfter(() -> {
                 change.accept(locks);
-                call.propagate(locks.first(), call.arguments());
                 return call;
             });
         } finally {
@@ -190,20 +197,21 @@ final class KeyspaceCommands {
             for (int i = 0; i < KeySlot.SLOTS; i++) {
                 call.swap(one.slot(i), other.slot(i));
             }
+            call.propagate(locks.first(), call.arguments());
         });
     }
 
-    // ---- replay of the AOF ----
+    // ---- replay of the AOF, or of the log of a replicated server ----
 
     private static void replayFlush(Call call, Keyspace keyspace) {
         for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
             slot.lock();
-            slot.flush(slot.position().nextVersion(call.nowMs()), true);
+            slot.flush(slot.position().nextVersion(call.nowMs()), false);
             slot.unlock();
         }
     }
 
-    /** Visits only slots with keys. Empty ones have nothing to exchange, since no snapshot runs during a load. */
+    /** Visits only slots with keys. Empty ones have nothing that a snapshot still needs. */
     private static void replaySwap(Call call) {
         Keyspace one = call.databases().get(Arguments.toInt(call.argument(1)));
         Keyspace other = call.databases().get(Arguments.toInt(call.argument(2)));

@@ -100,6 +100,9 @@ final class ScanCommands {
     private static byte @Nullable [] randomKey(Call call, Slot slot) {
         call.servedSlots().checkVacant(slot);
         Entry entry = call.database().random(slot, call.random());
+        if (entry != null && call.databases().isReplica()) {
+            return entry.name(); // expired keys stay here, so the search for another one might never end
+        }
         return entry == null || call.peek(slot, entry.name()) == null ? null : entry.name();
     }
 
@@ -119,7 +122,7 @@ final class ScanCommands {
      */
     private static void scan(Call call) {
         Caller caller = call.callerOrNull();
-        if (caller != null && caller.isAtReplicaPort()) {
+        if (call.isCluster() && caller != null && caller.isAtReplicaPort()) {
             throw new CommandException(NOT_AT_REPLICA_PORT);
         }
         ScanCursor from = ScanCursor.of(ScanOptions.cursor(call.argument(1)));

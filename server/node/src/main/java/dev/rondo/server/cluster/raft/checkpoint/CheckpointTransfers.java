@@ -123,7 +123,7 @@ public final class CheckpointTransfers {
     }
 
     /** Whether another node fetches this group's checkpoint. A newer one would make it begin again. */
-    boolean isBeingSent(int group) {
+    public boolean isBeingSent(int group) {
         Long atNs = requestedAtNs.get(group);
         return atNs != null && nanoTime.getAsLong() - atNs < TIMEOUT_NS;
     }

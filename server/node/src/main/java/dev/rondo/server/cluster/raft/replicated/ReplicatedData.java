@@ -1,0 +1,178 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.Acknowledgement;
+import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.raft.node.NodeOptions;
+import dev.rondo.raft.node.RaftNode;
+import dev.rondo.raft.node.StateMachine;
+import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.server.cluster.raft.GroupData;
+import dev.rondo.server.cluster.raft.GroupParts;
+import dev.rondo.server.cluster.raft.checkpoint.CheckpointWriter;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.WriteProgress;
+import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.persistence.snapshot.LoadException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The keys of a replicated server, as one Raft group. Connects the parts, and decides on checkpoints. Thread-safe. */
+public final class ReplicatedData implements GroupData {
+    private static final int GROUP = KeyspaceStateMachine.GROUP;
+    /** A checkpoint is due when the log is larger than the keys, and than this. So its cost per write is bounded. */
+    private static final long MIN_LOG_BYTES = 64L << 20;
+    /** It is also due after so many entries, because the index of the WAL is on the heap. */
+    private static final long MAX_LOG_ENTRIES = 1_000_000;
+    /** How much longer the log may get while another node needs it. After a checkpoint, that node needs all keys. */
+    private static final int TIMES_WHILE_NEEDED = 4;
+    /** Writes are refused if checkpoints fail until the log is so many times too long. */
+    private static final int TIMES_WHEN_FULL = 8;
+
+    private static final Logger logger = LoggerFactory.getLogger(ReplicatedData.class);
+
+    private final GroupParts parts;
+    private final NodeOptions options;
+    private final KeyspaceLog log;
+    private final ReplicatedCommits commits;
+    private final KeyspaceStateMachine machine;
+    private final CheckpointWriter checkpoints;
+
+    /**
+     * The parts of the node that run commands.
+     *
+     * @param table may not be complete before the group starts
+     */
+    public record Commands(
+            Supplier<CommandTable> table,
+            CommandStats stats,
+            ScriptLanes scripts,
+            PauseGate pauseGate,
+            Watchdog watchdog) {}
+
+    public ReplicatedData(GroupParts parts, Commands commands, CommitRules rules, NodeOptions options) {
+        this.parts = parts;
+        this.options = options;
+        ReplicatedState state =
+                new ReplicatedState(parts.databases(), commands.table, commands.stats, commands.scripts.cache());
+        this.log = state.log();
+        this.commits = new ReplicatedCommits(
+                log,
+                rules,
+                options.raft().acknowledgement() == Acknowledgement.SYNCED,
+                () -> parts.served().refuses(GROUP),
+                commands.pauseGate);
+        this.machine = new KeyspaceStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);
+        this.checkpoints = new CheckpointWriter(parts.checkpoints(), machine::write, parts.loader(), System::nanoTime);
+    }
+
+    /** The options of Raft for a value of the directive {@code commit-mode}. */
+    public static NodeOptions optionsFor(String commitMode) {
+        Acknowledgement acknowledgement =
+                switch (commitMode) {
+                    case "async" -> Acknowledgement.AT_ONCE;
+                    case "replica" -> Acknowledgement.IN_MEMORY;
+                    case "raft" -> Acknowledgement.SYNCED;
+                    default -> throw new IllegalArgumentException(commitMode);
+                };
+        return NodeOptions.ofOneGroup(acknowledgement, Runtime.getRuntime().maxMemory());
+    }
+
+    /** The Raft term in which this node is the primary; 0 if it is not. */
+    public long term() {
+        LeaderTerm term = log.term();
+        return term == null ? 0 : term.term();
+    }
+
+    @Override
+    public StateMachine stateMachine() {
+        return machine;
+    }
+
+    @Override
+    public CommitMode commitMode() {
+        return commits;
+    }
+
+    /** What WAIT and WAITAOF wait for. */
+    public WriteProgress.Source writes() {
+        return commits;
+    }
+
+    @Override
+    public NodeOptions options() {
+        return options;
+    }
+
+    @Override
+    public long loaded() {
+        return machine.isReady() ? 1L << GROUP : 0;
+    }
+
+    @Override
+    public long bytes(int group) {
+        return parts.databases().memory().dataBytes();
+    }
+
+    @Override
+    public long offset() {
+        return log.offset();
+    }
+
+    @Override
+    public void tick(RaftNode node, IntPredicate awaitsVoter) {
+        node.later(() -> machine.tick(node));
+        node.logBytes().thenAccept(sizes -> parts.databases().memory().logBytes(sizes[GROUP]));
+        GroupStore.Size size = node.storedLog();
+        long times = Math.max(size.bytes() / Math.max(MIN_LOG_BYTES, bytes(GROUP)), size.entries() / MAX_LOG_ENTRIES);
+        boolean isNeeded = parts.transfers().isBeingSent(GROUP) || awaitsVoter.test(GROUP);
+        checkpoints.tick(node, GROUP, log.isClean() && times >= (isNeeded ? TIMES_WHILE_NEEDED : 1));
+        boolean isFull = times >= TIMES_WHEN_FULL && checkpoints.hasFailed(GROUP);
+        if (parts.served().markFull(GROUP, isFull) && isFull) {
+            logger.warn("Writes are refused, because checkpoints fail and the Raft log has {} bytes", size.bytes());
+        }
+    }
+
+    @Override
+    public void received(NodeId from, byte[] body) {
+        machine.rollbackRequested(body);
+    }
+
+    @Override
+    public boolean isDiskFailing() {
+        return checkpoints.isDiskFailing();
+    }
+
+    @Override
+    public long failedCheckpoints() {
+        return checkpoints.failures();
+    }
+
+    @Override
+    public void check(Path checkpoint) throws IOException, LoadException {
+        KeyspaceFile.check(checkpoint);
+    }
+
+    @Override
+    public void describe(InfoText text) {
+        text.field("raft_writes_rolled_back", machine.droppedRecords());
+        text.field("raft_keys_to_roll_back", log.dirtyKeys().size());
+        text.field("raft_checkpoints_loaded", machine.loads());
+    }
+
+    @Override
+    public void close() {
+        // All threads belong to the caller.
+    }
+}

@@ -1,0 +1,166 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.ScriptCache;
+import dev.rondo.server.scripting.ScriptException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Everything that the log of a replicated server describes: the keys, the scripts from EVAL, and the source of REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time, while no script runs.
+ */
+public final class ReplicatedState {
+    private static final Logger logger = LoggerFactory.getLogger(ReplicatedState.class);
+    private static final String OFFSET = "rondo-offset";
+    private static final String SOURCE = "rondo-source";
+    private static final String SCRIPT = "rondo-script-";
+
+    /** The state after exactly one record. */
+    record Cut(KeyspaceFile keys, Map<String, byte[]> facts) {
+        /** Must be called once, and may run beside everything else. */
+        void write(Path file) throws IOException {
+            try (keys) {
+                keys.write(file, facts);
+            }
+        }
+    }
+
+    private final Databases databases;
+    private final ScriptCache scripts;
+    private final KeyspaceLog log;
+    private final UnitApplier units;
+    private final Rollback rollback;
+
+    ReplicatedState(Databases databases, Supplier<CommandTable> commands, CommandStats stats, ScriptCache scripts) {
+        this.databases = databases;
+        this.scripts = scripts;
+        this.log = new KeyspaceLog(databases, commands);
+        this.units = new UnitApplier(databases, commands, stats, log);
+        this.rollback = new Rollback(databases, log, new SecureRandom().nextLong());
+        scripts.listener(log);
+    }
+
+    /** Fills databases from the files of a node that does not run. {@code checkpoint} is null if it has none. */
+    public static void recover(
+            Databases databases, CommandTable commands, @Nullable Path checkpoint, Iterable<byte[]> records)
+            throws IOException {
+        ReplicatedState state =
+                new ReplicatedState(databases, () -> commands, new CommandStats(commands.size()), new ScriptCache());
+        state.load(checkpoint, System.currentTimeMillis());
+        records.forEach(state::apply);
+    }
+
+    KeyspaceLog log() {
+        return log;
+    }
+
+    Rollback rollback() {
+        return rollback;
+    }
+
+    /** Applies a committed record, unless the state has it already. */
+    void apply(byte[] bytes) {
+        long offset = LogRecord.offsetOf(bytes);
+        if (offset <= log.offset() || log.contents() != KeyspaceLog.Contents.VALID) {
+            return;
+        }
+        if (offset != log.offset() + 1) {
+            throw new IllegalStateException("record " + offset + " comes after " + log.offset());
+        }
+        LogRecord record = LogRecord.decode(bytes);
+        if (record instanceof LogRecord.Unit unit) {
+            units.apply(unit);
+        } else if (record instanceof LogRecord.KeyStates states) {
+            rollback.apply(states);
+        } else if (record instanceof LogRecord.Script script) {
+            define(script.body());
+        } else {
+            scripts.flushEvaluated();
+        }
+        log.applied(offset);
+    }
+
+    private void define(byte[] body) {
+        try {
+            scripts.define(body, false);
+        } catch (ScriptException e) {
+            logger.warn("A script of the primary can't be compiled here: {}", e.getMessage());
+        }
+    }
+
+    /** Takes the content of a checkpoint. Returns null if the keys are not clean. */
+    @Nullable Cut cut() {
+        Map<String, byte[]> facts = new LinkedHashMap<>();
+        KeyspaceFile keys = new KeyspaceFile(databases, () -> {
+            if (log.isClean()) {
+                facts.put(OFFSET, Ascii.decimal(log.offset()));
+                facts.put(SOURCE, Ascii.bytes(databases.source()));
+                List<byte[]> bodies = scripts.evaluatedBodies();
+                for (int i = 0; i < bodies.size(); i++) {
+                    facts.put(SCRIPT + i, bodies.get(i));
+                }
+            }
+        });
+        if (facts.isEmpty()) {
+            keys.close();
+            return null;
+        }
+        return new Cut(keys, facts);
+    }
+
+    /**
+     * Replaces the state.
+     *
+     * @param checkpoint any RDB file; null for the empty state of a new group
+     */
+    void load(@Nullable Path checkpoint, long nowMs) throws IOException {
+        clear();
+        if (checkpoint == null) {
+            log.loaded(0);
+            return;
+        }
+        Function<String, @Nullable String> facts = KeyspaceFile.read(checkpoint, databases, nowMs);
+        databases.source(Objects.requireNonNullElse(facts.apply(SOURCE), ""));
+        for (int i = 0; facts.apply(SCRIPT + i) != null; i++) {
+            define(Ascii.bytes(requireNonNull(facts.apply(SCRIPT + i))));
+        }
+        log.loaded(Long.parseLong(Objects.requireNonNullElse(facts.apply(OFFSET), "0")));
+    }
+
+    /** Removes everything. Clients get the error LOADING from now on. */
+    void clear() {
+        log.reset();
+        rollback.reset();
+        for (Keyspace keyspace : databases.existing()) {
+            for (Slot slot : keyspace.slots()) {
+                slot.lock();
+                try {
+                    slot.flush(slot.position().lastVersion(), true);
+                } finally {
+                    slot.unlock();
+                }
+            }
+        }
+        databases.tracking().flushed(null);
+        databases.source("");
+        scripts.flushEvaluated();
+    }
+}

@@ -1,0 +1,130 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs the effects of a unit under the locks of all their slots. So a reader sees all of them or none. Used by one thread at a time, while no script runs.
+ */
+final class UnitApplier {
+    private final Databases databases;
+    private final Supplier<CommandTable> commands;
+    private final KeyspaceLog log;
+    private final Call call;
+    private final ReplyWriter reply = new ReplyWriter(1024);
+    private final SlotLocks locks = new SlotLocks();
+    private final BitSet wholeDatabases = new BitSet();
+
+    UnitApplier(Databases databases, Supplier<CommandTable> commands, CommandStats stats, KeyspaceLog log) {
+        this.databases = databases;
+        this.commands = commands;
+        this.log = log;
+        this.call = new Call(
+                databases,
+                (effects, nowMs) -> {},
+                stats.newShard(false),
+                new SplittableRandom(),
+                new KeyspaceEvents(new Broker(Relay.NONE)));
+    }
+
+    /** @throws IllegalStateException if an effect fails, since this node would then differ from the primary */
+    void apply(LogRecord.Unit unit) {
+        locks.clear();
+        wholeDatabases.clear();
+        unit.effects().forEach(this::addSlots);
+        locks.lock();
+        try {
+            for (LogRecord.Effect effect : unit.effects()) {
+                if (log.isClean() || !dependsOnDirtyKeys(effect.command())) {
+                    run(effect, unit.nowMs());
+                } else {
+                    log.markDirty(effect.command());
+                }
+            }
+        } finally {
+            locks.unlock();
+        }
+    }
+
+    private void addSlots(LogRecord.Effect effect) {
+        byte[][] command = effect.command();
+        CommandSpec spec = specOf(command);
+        if (spec.isWholeKeyspace()) {
+            addDatabase(effect.database());
+            for (int argument : spec.databaseArguments()) {
+                addDatabase(Arguments.toInt(command[argument]));
+            }
+        } else if (spec.hasKeys()) {
+            int other = spec.hasOtherDatabase() ? spec.otherDatabase(command) : -1;
+            locks.add(
+                    database(effect.database()),
+                    requireNonNull(spec.keys(command)),
+                    other < 0 ? null : database(other));
+        }
+    }
+
+    private void addDatabase(int number) {
+        if (!wholeDatabases.get(number)) {
+            wholeDatabases.set(number);
+            locks.addAll(database(number));
+        }
+    }
+
+    private Keyspace database(int number) {
+        if (number >= databases.count()) {
+            throw new IllegalStateException("the primary uses database " + number
+                    + ", but the directive databases allows only " + databases.count() + " here");
+        }
+        return databases.get(number);
+    }
+
+    private CommandSpec specOf(byte[][] command) {
+        CommandSpec spec = commands.get().named(command);
+        if (spec == null) {
+            throw new IllegalStateException("the primary uses the unknown command " + Ascii.string(command[0]));
+        }
+        return spec;
+    }
+
+    private boolean dependsOnDirtyKeys(byte[][] command) {
+        return Stream.of(commands.get().keysOf(command)).map(Key::new).anyMatch(log.dirtyKeys()::contains)
+                || log.contents() == KeyspaceLog.Contents.INVALID;
+    }
+
+    private void run(LogRecord.Effect effect, long nowMs) {
+        CommandSpec spec = specOf(effect.command());
+        Keyspace keyspace = database(effect.database());
+        reply.reset();
+        reply.clearError();
+        call.beginLoading(keyspace, locks.count() == 0 ? keyspace.slot(0) : locks.first(), reply, nowMs);
+        call.command(spec, effect.command());
+        try {
+            Objects.requireNonNullElse(spec.aofReplay(), spec.body()).run(call);
+        } catch (CommandException e) {
+            reply.error(e.getMessage());
+        }
+        if (reply.hasError()) {
+            throw new IllegalStateException(spec.fullName() + " of the primary fails here: " + reply.lastError());
+        }
+    }
+}

@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.membership.ClusterVersion;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,8 +17,12 @@ public final class OlderFolders {
 
     /** Creates the folders node0, node1 and so on. */
     public static void unpack(String mode, Path folder) throws IOException {
+        unpack(ClusterVersion.OLDEST, mode, folder);
+    }
+
+    static void unpack(ClusterVersion version, String mode, Path folder) throws IOException {
         try (ZipInputStream zip = new ZipInputStream(
-                OlderFolders.class.getResourceAsStream("/older-folders/version-1/" + mode + ".zip"))) {
+                OlderFolders.class.getResourceAsStream("/older-folders/version-" + version + "/" + mode + ".zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 if (entry.isDirectory()) {
                     Files.createDirectories(folder.resolve(entry.getName()));

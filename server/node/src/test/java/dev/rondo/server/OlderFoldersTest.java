@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,7 +36,18 @@ class OlderFoldersTest {
     @ParameterizedTest
     @ValueSource(strings = {"async", "replica", "raft"})
     void aClusterHasItsDataAndKeepsItsVersionUntilTheUpgradeIsFinished(String mode) throws Exception {
-        OlderFolders.unpack(mode, folder);
+        upgrade(ClusterVersion.V1, mode);
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "raft"})
+    void aClusterOfTheSecondVersionIsUpgradedToo(String mode) throws Exception {
+        upgrade(ClusterVersion.V2, mode);
+    }
+
+    private void upgrade(ClusterVersion from, String mode) throws Exception {
+        OlderFolders.unpack(from, mode, folder);
         String aof = "appendonly " + (mode.equals("raft") ? "no" : "yes");
         try (RestartingNodes nodes =
                 new RestartingNodes(folder, "commit-mode " + mode, aof, "enable-admin-command yes")) {
@@ -48,7 +60,7 @@ class OlderFoldersTest {
             nodes.start(2);
             nodes.awaitWhole(0, 1, 2);
             OlderFolders.assertData(command -> nodes.route(0, command));
-            assertEquals(Set.of(ClusterVersion.V1), versionsOnDisk());
+            assertEquals(Set.of(from), versionsOnDisk());
             for (String command : List.of("SELECT 1", "MOVE key:1 1", "COPY key:1 key:1 DB 1")) {
                 assertTrue(nodes.route(0, command.split(" ")).toString().contains("only database 0 until"), command);
             }

@@ -47,7 +47,9 @@ final class NodeSimulation {
             boolean isTraced) {
         this.variant = variant;
         random = new SplittableRandom(seed);
-        RaftOptions raft = new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), random.nextBoolean() ? 1 : 200, 4);
+        int smallBytes = variant == Variant.LOG_IN_MEMORY ? 1 : 80; // a read from the disk brings four messages
+        RaftOptions raft =
+                new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), random.nextBoolean() ? smallBytes : 200, 4);
         NodeOptions options = new NodeOptions(GROUPS, TICK, raft, random.nextInt(3) * 100L);
         if (variant != Variant.LOG_IN_MEMORY) {
             Acknowledgement level = variant == Variant.LOG_ON_DISK ? Acknowledgement.SYNCED : Acknowledgement.IN_MEMORY;

@@ -3,6 +3,7 @@ package dev.rondo.compat.chaos;
 import dev.rondo.compat.chaos.check.Probing;
 import dev.rondo.compat.chaos.check.Report;
 import dev.rondo.compat.chaos.check.Settings;
+import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.fault.Copies;
 import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.LoopDisk;
@@ -74,6 +75,9 @@ public final class Chaos implements Callable<Integer> {
     @Option(names = "--mode", description = "the commit mode: async, replica or raft (default: ${DEFAULT-VALUE})")
     private String mode = "async";
 
+    @Option(names = "--replicated", description = "test a replicated server, and not a sharded cluster")
+    private boolean isReplicated;
+
     @Option(names = "--aof", description = "in the modes async and replica: nodes return with their data from disk")
     private boolean hasAof;
 
@@ -137,16 +141,20 @@ public final class Chaos implements Callable<Integer> {
             System.err.println("chaos: --nodes must be at least 3");
             return 2;
         }
-        if (faults != null && !FaultKind.allFor(mode, hasAof).containsAll(faults)) {
-            System.err.println("chaos: with mode " + mode + ", the faults can be " + FaultKind.allFor(mode, hasAof));
+        if (faults != null && !possibleFaults().containsAll(faults)) {
+            System.err.println("chaos: with mode " + mode + ", the faults can be " + possibleFaults());
             return 2;
         }
-        if (scenarios != null && !ScenarioKind.allFor(mode).containsAll(scenarios)) {
-            System.err.println("chaos: with mode " + mode + ", the scenarios can be " + ScenarioKind.allFor(mode));
+        if (scenarios != null && !possibleScenarios().containsAll(scenarios)) {
+            System.err.println("chaos: with mode " + mode + ", the scenarios can be " + possibleScenarios());
             return 2;
         }
         if (fillPercent < 0 || fillPercent > MAX_FILL_PERCENT) {
             System.err.println("chaos: --fill must be between 0 and " + MAX_FILL_PERCENT);
+            return 2;
+        }
+        if (isReplicated && (hasAof || fillPercent > 0)) {
+            System.err.println("chaos: --aof and --fill are for sharded clusters");
             return 2;
         }
         if (times != null && times < 0) {
@@ -163,6 +171,9 @@ public final class Chaos implements Callable<Integer> {
         if (hasAof) {
             directives.addAll(List.of("--appendonly", "yes"));
         }
+        if (isReplicated) {
+            directives.addAll(ChaosCluster.REPLICATED);
+        }
         if (inside != null) {
             ProcessHandle.current().parent().ifPresent(parent -> parent.onExit().thenRun(() -> System.exit(3)));
             return run(Namespaces.existing(inside, nodes + 1));
@@ -178,8 +189,16 @@ public final class Chaos implements Callable<Integer> {
         return run(new Loopback(nodes + 1));
     }
 
+    private Set<FaultKind> possibleFaults() {
+        return isReplicated ? EnumSet.allOf(FaultKind.class) : FaultKind.allFor(mode, hasAof);
+    }
+
+    private Set<ScenarioKind> possibleScenarios() {
+        return isReplicated ? EnumSet.allOf(ScenarioKind.class) : ScenarioKind.allFor(mode);
+    }
+
     private int run(Network network) throws IOException {
-        Set<FaultKind> chosen = faults == null ? FaultKind.allFor(mode, hasAof) : EnumSet.copyOf(faults);
+        Set<FaultKind> chosen = faults == null ? possibleFaults() : EnumSet.copyOf(faults);
         List<LoopDisk> disks = new ArrayList<>();
         try {
             if (chosen.stream().anyMatch(FaultKind.OF_DISKS::contains) && !createAll(disks)) {
@@ -214,10 +233,10 @@ public final class Chaos implements Callable<Integer> {
                 mode,
                 clients,
                 opsPerSecond,
-                scenarios == null ? ScenarioKind.allFor(mode) : EnumSet.copyOf(scenarios),
+                scenarios == null ? possibleScenarios() : EnumSet.copyOf(scenarios),
                 chosen,
                 lossWindowMs,
-                Probing.of(mode),
+                isReplicated ? Probing.USUAL : Probing.of(mode),
                 Duration.ofSeconds(60),
                 Copies.PATIENCE,
                 fillPercent,

@@ -111,7 +111,7 @@ final class ChaosRun {
         if (!settings.mode().equals("async")) {
             directives.addAll(List.of("--commit-mode", settings.mode()));
         }
-        if (settings.isCrossSlot()) {
+        if (settings.isCrossSlot() && !settings.isReplicated()) {
             directives.addAll(List.of("--cross-slot-transactions", "yes"));
         }
         ChaosCluster cluster = new ChaosCluster(
@@ -160,8 +160,11 @@ final class ChaosRun {
         long startNs = System.nanoTime();
         long untilMs = settings.durationMs() - settings.flushingMs();
         boolean isWhole = runPhase(new Phase(workload, scenarios, checkKeys, untilMs), agenda, cluster, verdict);
+        if (settings.isRaft() || settings.isReplicated()) {
+            new Judge(recording, verdict).checkService(faults, workload.probes());
+        }
         if (settings.isRaft()) {
-            judge(cluster, workload.probes(), verdict);
+            judge(cluster, verdict);
         }
         List<Fault> probed = List.copyOf(faults);
         if (isWhole && settings.flushingMs() > 0) {
@@ -216,9 +219,8 @@ final class ChaosRun {
         return (System.nanoTime() - startNs) / 1_000_000;
     }
 
-    private void judge(ChaosCluster cluster, Probes probes, Verdict verdict) {
+    private void judge(ChaosCluster cluster, Verdict verdict) {
         Judge judge = new Judge(recording, verdict);
-        judge.checkService(faults, probes);
         int number = settings.clients() + settings.probing().probes();
         SplittableRandom random = new SplittableRandom(settings.seed());
         try (RecordingClient reader =

@@ -27,7 +27,9 @@ public interface CommitLedger extends CommitPath {
     /** Forgets all commits except the first {@code newSize}, because no reply waits for them. */
     void truncate(int newSize);
 
-    /** Lets the reads from {@code first} on wait for nothing, because their client has asked for this node's own data. */
+    /**
+     * Lets the reads from {@code first} on wait for nothing, because their client has asked for this node's own data.
+     */
     default void readLocally(int first) {}
 
     /**

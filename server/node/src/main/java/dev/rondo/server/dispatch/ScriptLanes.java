@@ -280,7 +280,8 @@ public final class ScriptLanes {
     }
 
     /**
-     * As {@link #betweenScripts}, for the changes that a replica takes from the log. It kills an overdue script, so that no client can stop the replication.
+     * As {@link #betweenScripts}, for the changes that a replica takes from the log. It kills an overdue script, so
+     * that no client can stop the replication.
      */
     public void aheadOfScripts(Runnable action) throws InterruptedException {
         while (!permit.tryAcquire(TimeUnit.NANOSECONDS.toMillis(POLL_NS))) {

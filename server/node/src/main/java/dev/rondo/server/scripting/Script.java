@@ -100,8 +100,8 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
          * Records a run of the script.
          *
          * @param keptToOneSlot whether the run touched at most one slot
-         * @param wasShort whether the run took little time and, in a cluster, touched only the slots of the keys that its command
-         *     names
+         * @param wasShort whether the run took little time and, in a cluster, touched only the slots of the keys that
+         *     its command names
          */
         public void ran(boolean keptToOneSlot, boolean wasShort) {
             if (isLocal != keptToOneSlot) {

@@ -36,7 +36,7 @@ final class ChaosClient implements AutoCloseable {
         return send(key, List.of(List.of(command)));
     }
 
-    /** Sends a transaction of commands on keys of one slot. The reply is that of EXEC. */
+    /** Sends a transaction to the node of a key. The reply is that of EXEC. */
     Answer transaction(String key, List<List<String>> commands) {
         List<List<String>> all = new ArrayList<>();
         all.add(List.of("MULTI"));
@@ -50,9 +50,8 @@ final class ChaosClient implements AutoCloseable {
         RespConnection connection = replicaConnections.get(place);
         try {
             if (connection == null) {
-                connection = cluster.connect(place, timeoutMs);
+                connection = cluster.connectToCopy(place, timeoutMs);
                 replicaConnections.put(place, connection);
-                connection.command("READONLY");
             }
             return judge(connection.command(command), place);
         } catch (UncheckedIOException e) {
@@ -67,7 +66,7 @@ final class ChaosClient implements AutoCloseable {
     private Answer send(String key, List<List<String>> commands) {
         for (int i = 0; i < MAX_REDIRECTIONS; i++) {
             int place = connections.placeOf(key);
-            int node = connections.port() == Port.MAIN ? place : Op.UNKNOWN_NODE;
+            int node = connections.port() == cluster.plainPort() ? Op.UNKNOWN_NODE : place;
             RespConnection connection = connections.to(place);
             if (connection == null) {
                 connections.forget(key);

@@ -6,7 +6,6 @@ import dev.rondo.compat.chaos.check.Violation.What;
 import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.fault.Copies;
 import dev.rondo.compat.chaos.fault.Fault;
-import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -245,9 +244,9 @@ public final class Checker {
     }
 
     /** Returns a fault that explains why a client saw an older value: a crash, a frozen node or a split. */
-    private static @Nullable Fault explains(List<Fault> faults, long fromNs, long atNs) {
+    private @Nullable Fault explains(List<Fault> faults, long fromNs, long atNs) {
         return faults.stream()
-                .filter(fault -> fault.kind().cost() != FaultKind.Cost.NOTHING && fault.touches(fromNs, atNs))
+                .filter(fault -> promise.explainsOldValues(fault.kind()) && fault.touches(fromNs, atNs))
                 .findFirst()
                 .orElse(null);
     }

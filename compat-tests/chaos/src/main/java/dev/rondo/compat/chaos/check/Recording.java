@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class Recording {
     final SharedKeys registers = new SharedKeys("register");
     final SharedKeys lists = new SharedKeys("list");
-    /** The hash tags of two lists each, which are used in transactions. */
+    /** The names of two lists each, which are used in transactions. */
     final SharedKeys pairs = new SharedKeys("pair");
 
     final Queue<Operation> operations = new ConcurrentLinkedQueue<>();

@@ -23,14 +23,22 @@ public final class RecordingClient implements AutoCloseable {
     private final History history;
     private final SplittableRandom random;
     private final ChaosClient connection;
+    private final List<TransactionForm> forms;
     private long sequence;
 
-    RecordingClient(int number, Recording recording, History history, SplittableRandom random, ChaosClient connection) {
+    RecordingClient(
+            int number,
+            Recording recording,
+            History history,
+            SplittableRandom random,
+            ChaosClient connection,
+            List<TransactionForm> forms) {
         this.number = number;
         this.recording = recording;
         this.history = history;
         this.random = random;
         this.connection = connection;
+        this.forms = forms;
     }
 
     /** Runs one random operation or transaction. */
@@ -116,35 +124,29 @@ public final class RecordingClient implements AutoCloseable {
     // ---- transactions ----
 
     private void transact(String pair) {
+        TransactionForm form = forms.get(random.nextInt(forms.size()));
         List<Access> accesses = new ArrayList<>();
         for (int left = 1 + random.nextInt(MAX_ACCESSES); left > 0; left--) {
-            String key = random.nextBoolean() ? first(pair) : second(pair);
+            List<String> lists = form.lists(form == TransactionForm.ONE_SLOT ? pair : recording.pairs.pick(random));
+            String key = lists.get(random.nextInt(lists.size()));
             accesses.add(random.nextBoolean() ? new Access.Append(key, newValue()) : new Access.Read(key));
         }
-        transact(accesses);
+        transact(form, accesses);
     }
 
     /** Reads both lists of a pair in a transaction. Returns whether there was a reply. */
     boolean readPair(String pair) {
-        return transact(List.of(new Access.Read(first(pair)), new Access.Read(second(pair))));
+        TransactionForm form = forms.get(0);
+        return transact(
+                form, form.lists(pair).stream().<Access>map(Access.Read::new).toList());
     }
 
-    private static String first(String pair) {
-        return "{" + pair + "}a";
-    }
-
-    private static String second(String pair) {
-        return "{" + pair + "}b";
-    }
-
-    private boolean transact(List<Access> accesses) {
-        List<List<String>> commands =
-                accesses.stream().map(RecordingClient::command).toList();
+    private boolean transact(TransactionForm form, List<Access> accesses) {
         long callNs = System.nanoTime();
-        Answer answer = connection.transaction(accesses.get(0).key(), commands);
+        Answer answer = form.send(connection, accesses);
         long returnNs = System.nanoTime();
         if (answer.isAcknowledged()) {
-            List<Access> seen = seen(accesses, answer.acknowledged().asList());
+            List<Access> seen = seen(accesses, form.replies(answer));
             recording.transactions.add(new Transaction(number, callNs, returnNs, Transaction.Outcome.COMMITTED, seen));
             return true;
         }
@@ -154,12 +156,6 @@ public final class RecordingClient implements AutoCloseable {
                         ? new Transaction(number, callNs, Operation.NO_REPLY, Transaction.Outcome.UNKNOWN, accesses)
                         : new Transaction(number, callNs, returnNs, Transaction.Outcome.ABORTED, accesses));
         return false;
-    }
-
-    private static List<String> command(Access access) {
-        return access instanceof Access.Append append
-                ? List.of("RPUSH", append.key(), Long.toString(append.token()))
-                : List.of("LRANGE", access.key(), "0", "-1");
     }
 
     /** Adds what the reads have found. */

@@ -38,8 +38,9 @@ public record Report(
         StringBuilder text = new StringBuilder();
         line(
                 text,
-                "seed %d, mode %s, %d nodes, %d s",
+                "seed %d, %smode %s, %d nodes, %d s",
                 settings.seed(),
+                settings.isReplicated() ? "replicated, " : "",
                 settings.mode(),
                 settings.nodes(),
                 durationMs / 1000);

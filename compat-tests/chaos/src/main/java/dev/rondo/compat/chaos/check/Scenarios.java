@@ -36,8 +36,7 @@ public final class Scenarios implements AutoCloseable {
         Scenarios scenarios = new Scenarios(settings, verdict);
         for (ScenarioKind kind : settings.scenarios()) {
             if (kind != ScenarioKind.FLUSHES) {
-                scenarios.add(kind, Port.MAIN, cluster);
-                scenarios.add(kind, Port.GATEWAY, cluster);
+                cluster.ports().forEach(port -> scenarios.add(kind, port, cluster));
             }
         }
         return scenarios;
@@ -46,7 +45,7 @@ public final class Scenarios implements AutoCloseable {
     /** The one client that sends FLUSHALL. */
     public static Scenarios flushing(Settings settings, ChaosCluster cluster, Verdict verdict) {
         Scenarios scenarios = new Scenarios(settings, verdict);
-        scenarios.add(ScenarioKind.FLUSHES, Port.GATEWAY, cluster);
+        scenarios.add(ScenarioKind.FLUSHES, cluster.plainPort(), cluster);
         return scenarios;
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.compat.chaos.check;
 
+import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Port;
 import dev.rondo.compat.chaos.scenario.ScenarioKind;
@@ -44,9 +45,14 @@ public record Settings(
         return mode.equals("raft");
     }
 
-    /** Whether the nodes have {@code cross-slot-transactions yes}. */
+    /** Whether the nodes form a replicated server, and not a sharded cluster. */
+    public boolean isReplicated() {
+        return ChaosCluster.isReplicated(directives);
+    }
+
+    /** Whether a request may have keys of several slots. */
     public boolean isCrossSlot() {
-        return scenarios.contains(ScenarioKind.CROSS_SLOT);
+        return isReplicated() || scenarios.contains(ScenarioKind.CROSS_SLOT);
     }
 
     /** The time at the end of the run that belongs to the client that sends FLUSHALL: the share of one scenario. */
@@ -60,10 +66,13 @@ public record Settings(
     }
 
     Port portOf(int client) {
-        return scenarios.isEmpty() || client % 2 == 0 ? Port.MAIN : Port.GATEWAY;
+        return isReplicated() || scenarios.isEmpty() || client % 2 == 0 ? Port.MAIN : Port.GATEWAY;
     }
 
     Promise promise() {
-        return new Promise(mode.equals("async"), !isRaft(), lossWindowMs * 1_000_000L);
+        long lossWindowNs = lossWindowMs * 1_000_000L;
+        return isReplicated()
+                ? new ReplicatedPromise(mode, lossWindowNs)
+                : new ShardedPromise(mode.equals("async"), !isRaft(), lossWindowNs);
     }
 }

@@ -263,7 +263,10 @@ final class Worker implements AutoCloseable {
     }
 
     private Answer atAnyNode(String... command) {
-        return connection.readAt(pick(cluster.members()), command);
+        List<Integer> members = cluster.members();
+        return members.isEmpty()
+                ? new Answer(Op.Status.REFUSED, null, Op.UNKNOWN_NODE, "no node")
+                : connection.readAt(pick(members), command);
     }
 
     /** Checks that the values from one node never get older. A missing value may come from any deletion. */

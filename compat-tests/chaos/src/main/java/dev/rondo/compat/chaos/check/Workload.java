@@ -79,7 +79,10 @@ public final class Workload implements AutoCloseable {
             Recording recording,
             SplittableRandom random) {
         ChaosClient connection = new ChaosClient(cluster, port, TIMEOUT_MS, random.split());
-        return new RecordingClient(number, recording, history, random.split(), connection);
+        List<TransactionForm> forms = cluster.isReplicated()
+                ? List.of(TransactionForm.ANY_KEYS, TransactionForm.SCRIPT)
+                : List.of(TransactionForm.ONE_SLOT);
+        return new RecordingClient(number, recording, history, random.split(), connection, forms);
     }
 
     /** Each probe has a range of slots of its own. */

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class ChaosCluster implements AutoCloseable {
     /** Number of slots of every cluster. */
     public static final int SLOTS = 16384;
+    /** With these directives, the nodes form a replicated server. */
+    public static final List<String> REPLICATED = List.of("--cluster-enabled", "no", "--enable-debug-command", "yes");
 
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
@@ -55,6 +58,7 @@ public final class ChaosCluster implements AutoCloseable {
     private final List<LoopDisk> disks;
 
     private final boolean isRaft;
+    private final boolean isReplicated;
     private volatile List<Integer> members = List.of();
     private int folders;
 
@@ -83,6 +87,7 @@ public final class ChaosCluster implements AutoCloseable {
         this.directives = directives;
         this.disks = disks;
         this.isRaft = directives.contains("raft");
+        this.isReplicated = isReplicated(directives);
         this.processes = new ServerProcess[places];
         for (int place = 0; place < places; place++) {
             placeByAddress.put(network.host(place) + ":" + network.port(place), place);
@@ -118,7 +123,7 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** Like {@link #launchNew}, for the first nodes. With Raft, a new cluster waits for all nodes that they name. */
     public void launchFounders(int count) {
-        IntStream.range(0, count).forEach(place -> launch(place, isRaft ? count : places()));
+        IntStream.range(0, count).forEach(place -> launch(place, isRaft || isReplicated ? count : places()));
     }
 
     private void launch(int place, int seedPlaces) {
@@ -137,7 +142,8 @@ public final class ChaosCluster implements AutoCloseable {
         command.addAll(List.of("--protected-mode", "no")); // the clients of a private network are not on loopback
         command.addAll(List.of("--cluster-allow-open-bus", "yes"));
         command.addAll(List.of("--dir", data(place, folder).toString(), "--join", seeds));
-        command.addAll(List.of("--gateway-port", Integer.toString(portNumber(place, Port.GATEWAY))));
+        command.addAll(
+                List.of(isReplicated ? "--replica-port" : "--gateway-port", Integer.toString(secondPort(place))));
         command.addAll(SlotOwners.DIRECTIVE);
         command.addAll(directives);
         try {
@@ -168,6 +174,30 @@ public final class ChaosCluster implements AutoCloseable {
     /** Whether the commit mode is raft. */
     public boolean isRaft() {
         return isRaft;
+    }
+
+    /** Whether nodes with these directives form a replicated server. */
+    public static boolean isReplicated(List<String> directives) {
+        return Collections.indexOfSubList(directives, REPLICATED) >= 0;
+    }
+
+    /** Whether the nodes form a replicated server, and not a sharded cluster. */
+    public boolean isReplicated() {
+        return isReplicated;
+    }
+
+    /** The ports at which clients write. */
+    public List<Port> ports() {
+        return isReplicated ? List.of(Port.MAIN) : List.of(Port.MAIN, Port.GATEWAY);
+    }
+
+    /** The port at which each node answers for all keys. */
+    public Port plainPort() {
+        return isReplicated ? Port.MAIN : Port.GATEWAY;
+    }
+
+    boolean hasDisks() {
+        return !disks.isEmpty();
     }
 
     /** Kills the node without warning. */
@@ -290,7 +320,27 @@ public final class ChaosCluster implements AutoCloseable {
     }
 
     private int portNumber(int place, Port port) {
-        return port == Port.MAIN ? network.port(place) : RondoNodes.gatewayPort(network.port(place));
+        return port == Port.MAIN ? network.port(place) : secondPort(place);
+    }
+
+    /** The gateway, or the replica port in a replicated server. */
+    private int secondPort(int place) {
+        return RondoNodes.gatewayPort(network.port(place));
+    }
+
+    /** Opens a connection that reads the node's own copy of the data. Thread-safe. */
+    public RespConnection connectToCopy(int place, int timeoutMs) {
+        if (isReplicated) {
+            return RespConnection.to(new InetSocketAddress(network.host(place), secondPort(place)), timeoutMs);
+        }
+        RespConnection connection = connect(place, timeoutMs);
+        try {
+            connection.command("READONLY");
+            return connection;
+        } catch (UncheckedIOException e) {
+            connection.close();
+            throw e;
+        }
     }
 
     // ---- state of the cluster ----
@@ -328,15 +378,21 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** Returns why the cluster is not whole, or null if it is. */
     private @Nullable String flaw() {
-        List<List<Integer>> agreed = List.of();
-        long primary = 0;
-        long inSync = 0;
-        int replicas = 0;
         for (int place : members) {
             if (!process(place).isAlive()) {
                 return "node " + place + " has ended by itself: "
                         + process(place).tail();
             }
+        }
+        return isReplicated ? new GroupCheck(this).flaw() : flawOfShards();
+    }
+
+    private @Nullable String flawOfShards() {
+        List<List<Integer>> agreed = List.of();
+        long primary = 0;
+        long inSync = 0;
+        int replicas = 0;
+        for (int place : members) {
             try (RespConnection connection = connect(place, CONTROL_TIMEOUT_MS)) {
                 Map<String, String> facts = facts(connection.command("CLUSTER", "INFO"));
                 facts.putAll(facts(connection.command("INFO", "cluster")));
@@ -382,6 +438,9 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** Places of the owners of each slot, the primary first, according to the first member. */
     public List<List<Integer>> owners() {
+        if (isReplicated) {
+            return Collections.nCopies(SLOTS, new GroupCheck(this).primaryFirst());
+        }
         try (RespConnection connection = connect(members.get(0), CONTROL_TIMEOUT_MS)) {
             return owners(connection);
         }
@@ -401,6 +460,9 @@ public final class ChaosCluster implements AutoCloseable {
      * Raft, all copies become equal when no client writes. So copies that can't be compared are reported too.
      */
     public @Nullable String differenceOfCopies(Duration patience) {
+        if (isReplicated) {
+            return new GroupCheck(this).difference(patience);
+        }
         try (ReplicaCheck check =
                 new ReplicaCheck(members.stream().map(this::process).toList())) {
             int replicas = isRaft

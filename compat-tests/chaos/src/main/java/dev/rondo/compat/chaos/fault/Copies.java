@@ -91,8 +91,7 @@ public final class Copies {
 
     private Map<String, Reply> readAt(int place, List<String> keys) {
         Map<String, Reply> values = new HashMap<>();
-        try (RespConnection connection = cluster.connect(place, TIMEOUT_MS)) {
-            connection.command("READONLY");
+        try (RespConnection connection = cluster.connectToCopy(place, TIMEOUT_MS)) {
             for (int from = 0; from < keys.size(); from += BATCH) {
                 List<String> batch = keys.subList(from, Math.min(keys.size(), from + BATCH));
                 batch.forEach(key -> connection.queue(List.of("GET", key)));

@@ -59,7 +59,9 @@ public final class Repetition implements Agenda {
 
     @Override
     public void run(Fault fault) {
-        int victim = cluster.members().get(random.nextInt(cluster.members().size()));
+        int victim = cluster.isReplicated()
+                ? cluster.owners().get(0).get(0)
+                : cluster.members().get(random.nextInt(cluster.members().size()));
         if (kind == FaultKind.KILL) {
             fault.strikes(Set.of(victim), "node " + victim);
             cluster.kill(victim);

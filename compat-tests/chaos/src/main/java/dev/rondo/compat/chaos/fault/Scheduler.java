@@ -2,6 +2,7 @@ package dev.rondo.compat.chaos.fault;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -99,11 +100,7 @@ public final class Scheduler implements Agenda {
     @Override
     public void run(Fault fault) {
         switch (fault.kind()) {
-            case KILL -> {
-                int victim = kill(fault, "");
-                pause(200, 5000);
-                cluster.restart(victim);
-            }
+            case KILL -> killAndRestart(fault);
             case LATE_RETURN -> lateReturn(fault);
             case KILL_CUT_OFF -> {
                 int victim = anyMember();
@@ -161,6 +158,20 @@ public final class Scheduler implements Agenda {
             case CLOCK_JUMP -> clockJump(fault);
             case ISOLATE, HALVES, BRIDGE, RING, ONE_WAY -> split(fault);
         }
+    }
+
+    /** A node of a replicated server can also return at once, and without the writes that it had not synced. */
+    private void killAndRestart(Fault fault) {
+        boolean isQuick = cluster.isReplicated() && random.nextBoolean();
+        boolean losesPower = cluster.isReplicated() && random.nextBoolean() && cluster.hasDisks();
+        int victim = kill(fault, (losesPower ? ", with a power cut" : "") + (isQuick ? ", restarted at once" : ""));
+        if (losesPower) {
+            cluster.cutPower(victim);
+        }
+        if (!isQuick) {
+            pause(200, 5000);
+        }
+        cluster.restart(victim);
     }
 
     private void lateReturn(Fault fault) {
@@ -254,6 +265,9 @@ public final class Scheduler implements Agenda {
 
     private void split(Fault fault) {
         List<Integer> members = shuffledMembers();
+        if (cluster.isReplicated()) {
+            Collections.swap(members, 0, members.indexOf(anyMember()));
+        }
         int victim = members.get(0);
         int half = members.size() / 2;
         Set<Integer> one = new HashSet<>(members.subList(0, half));
@@ -303,7 +317,11 @@ public final class Scheduler implements Agenda {
         return members.stream().filter(each -> each != one).collect(Collectors.toSet());
     }
 
+    /** In a replicated server, most faults hit the primary. */
     private int anyMember() {
+        if (cluster.isReplicated() && random.nextBoolean()) {
+            return cluster.owners().get(0).get(0);
+        }
         return cluster.members().get(random.nextInt(cluster.members().size()));
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Creates keys at either port, and sends FLUSHALL at once. Then it creates further keys, and sends DBSIZE at once. It
- * must be the only client of the cluster, and its port must be the gateway.
+ * must be the only client of the cluster, and its port must answer for all keys.
  */
 final class Flushes implements Scenario {
     /** Longer than a gateway waits for a node. */

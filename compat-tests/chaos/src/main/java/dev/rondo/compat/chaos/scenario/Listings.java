@@ -1,12 +1,11 @@
 package dev.rondo.compat.chaos.scenario;
 
 import dev.rondo.compat.chaos.fault.Connections;
-import dev.rondo.compat.chaos.fault.Port;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates keys at the client's port, and lists them at once with KEYS or SCAN. The listing always uses a gateway: the
+ * Creates keys at the client's port, and lists them at once with KEYS or SCAN. With shards, it asks a gateway: the
  * main port answers for one node, and a slot can move between the replies of two nodes.
  */
 final class Listings implements Scenario {
@@ -19,7 +18,7 @@ final class Listings implements Scenario {
     Listings(Context context) {
         this.context = context;
         this.writer = context.connect();
-        this.reader = context.connect(Port.GATEWAY, Context.TIMEOUT_MS);
+        this.reader = context.connect(context.cluster.plainPort(), Context.TIMEOUT_MS);
     }
 
     @Override

@@ -34,7 +34,7 @@ public final class ScenarioClient implements AutoCloseable {
     /**
      * Prepares a client. A cluster can have one for each scenario and port.
      *
-     * @param isCrossSlot whether the cluster has {@code cross-slot-transactions yes}
+     * @param isCrossSlot whether a request may have keys of several slots
      */
     public ScenarioClient(
             ScenarioKind kind, Port port, ChaosCluster cluster, boolean isCrossSlot, SplittableRandom random) {

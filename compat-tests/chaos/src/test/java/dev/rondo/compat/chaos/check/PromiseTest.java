@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 
 /** Which anomalies a fault excuses in which commit mode. */
 class PromiseTest {
-    private static final Promise ASYNC = new Promise(true, true, 10);
-    private static final Promise REPLICA = new Promise(false, true, 10);
-    private static final Promise RAFT = new Promise(false, false, 10);
+    private static final Promise ASYNC = new ShardedPromise(true, true, 10);
+    private static final Promise REPLICA = new ShardedPromise(false, true, 10);
+    private static final Promise RAFT = new ShardedPromise(false, false, 10);
 
     @Test
     void modeRaftExcusesNothing() {
@@ -48,6 +48,24 @@ class PromiseTest {
         assertEquals(List.of(), excused(ASYNC, FaultKind.KILL, 80));
         assertEquals(List.of(Guarantee.DURABILITY, Guarantee.CURRENT_READS), excused(ASYNC, FaultKind.KILL, 95));
         assertEquals(List.of(), excused(ASYNC, FaultKind.KILL, 201));
+    }
+
+    @Test
+    void aReplicatedServerInModeReplicaMayLoseWritesOnlyIfAllNodesCrash() {
+        for (FaultKind kind : FaultKind.values()) {
+            assertEquals(List.of(), excused(new ReplicatedPromise("raft", 10), kind, 100));
+            assertEquals(
+                    kind == FaultKind.KILL_ALL || kind == FaultKind.POWER_CUT,
+                    excused(new ReplicatedPromise("replica", 10), kind, 100).contains(Guarantee.DURABILITY));
+        }
+    }
+
+    @Test
+    void aPrimaryThatIsCutOffMustStopSoonInModeAsync() {
+        Promise async = new ReplicatedPromise("async", 10);
+        assertTrue(excused(async, FaultKind.ISOLATE, 500_000_000L).contains(Guarantee.DURABILITY));
+        assertEquals(List.of(), excused(async, FaultKind.ISOLATE, 4_000_000_000L));
+        assertEquals(List.of(), excused(async, FaultKind.STOP, 150));
     }
 
     private static List<Guarantee> excused(Promise promise, FaultKind kind, long atNs) {

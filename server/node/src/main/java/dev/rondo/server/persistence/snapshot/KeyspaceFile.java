@@ -18,7 +18,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of all databases at one moment, on their way to an RDB file. The checkpoints of a replicated server are such files. They can be written beside a snapshot. Used by one thread.
+ * The keys of all databases at one moment, on their way to an RDB file. The checkpoints of a replicated server are such
+ * files. They can be written beside a snapshot. Used by one thread.
  */
 public final class KeyspaceFile implements AutoCloseable {
     private final KeyspaceSnapshot snapshot;

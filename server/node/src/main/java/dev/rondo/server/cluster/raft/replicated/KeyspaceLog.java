@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Puts the changes of all databases into one order, and knows how this node's keys differ from the log.
  *
- * <p>A change is appended under the locks of all its slots. So conflicting changes have the order of their locks. A change that does not stay in the log makes its keys <em>dirty</em>, until {@link Rollback} has replaced them. A dirty key is a name, and stands for that name in all databases.
+ * <p>A change is appended under the locks of all its slots. So conflicting changes have the order of their locks. A
+ * change that does not stay in the log makes its keys <em>dirty</em>, until {@link Rollback} has replaced them. A dirty
+ * key is a name, and stands for that name in all databases.
  *
  * <p>Thread-safe. The monitor is taken after the locks of slots.
  */

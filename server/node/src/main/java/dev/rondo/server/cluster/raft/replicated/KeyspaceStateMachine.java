@@ -28,7 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps all databases equal to the log of the one Raft group. The raft thread takes no lock of a slot here. All work on keys runs in the background, while no script runs.
+ * Keeps all databases equal to the log of the one Raft group. The raft thread takes no lock of a slot here. All work on
+ * keys runs in the background, while no script runs.
  */
 final class KeyspaceStateMachine implements StateMachine {
     static final int GROUP = 0;

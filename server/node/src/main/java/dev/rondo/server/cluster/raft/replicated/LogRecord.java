@@ -9,7 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A record in the log of a replicated server. Its bytes are the kind, the offset in eight bytes, and the fields. The offset counts all records since the group was founded. It is set last, so that records are encoded in parallel.
+ * A record in the log of a replicated server. Its bytes are the kind, the offset in eight bytes, and the fields. The
+ * offset counts all records since the group was founded. It is set last, so that records are encoded in parallel.
  */
 sealed interface LogRecord {
     byte UNIT = 1;

@@ -21,8 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Decides when the replies of a replicated server may leave. Thread-safe.
  *
  * <ul>
- *   <li>A write waits until its record is {@linkplain LeaderTerm#acknowledged acknowledged}. The commit mode says when that is.
- *   <li>A read waits only in mode {@code raft}: until everything before it is committed, and a quorum has confirmed that this node is still the primary.
+ *   <li>A write waits until its record is {@linkplain LeaderTerm#acknowledged acknowledged}. The commit mode says when
+ *       that is.
+ *   <li>A read waits only in mode {@code raft}: until everything before it is committed, and a quorum has confirmed
+ *       that this node is still the primary.
  * </ul>
  */
 final class ReplicatedCommits implements CommitMode, WriteProgress.Source {

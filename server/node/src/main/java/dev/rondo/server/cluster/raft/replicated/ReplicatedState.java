@@ -25,7 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that the log of a replicated server describes: the keys, the scripts from EVAL, and the source of REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time, while no script runs.
+ * Everything that the log of a replicated server describes: the keys, the scripts from EVAL, and the source of
+ * REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time, while no
+ * script runs.
  */
 public final class ReplicatedState {
     private static final Logger logger = LoggerFactory.getLogger(ReplicatedState.class);

@@ -21,7 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the dirty keys of a deposed primary by those of the present one. The work depends on these keys, and not on the size of the data set.
+ * Replaces the dirty keys of a deposed primary by those of the present one. The work depends on these keys, and not on
+ * the size of the data set.
  *
  * <ol>
  *   <li>The node sends the names of some dirty keys to the primary.

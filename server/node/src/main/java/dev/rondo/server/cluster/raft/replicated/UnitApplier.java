@@ -24,7 +24,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs the effects of a unit under the locks of all their slots. So a reader sees all of them or none. Used by one thread at a time, while no script runs.
+ * Runs the effects of a unit under the locks of all their slots. So a reader sees all of them or none. Used by one
+ * thread at a time, while no script runs.
  */
 final class UnitApplier {
     private final Databases databases;

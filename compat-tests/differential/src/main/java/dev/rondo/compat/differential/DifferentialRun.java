@@ -2,6 +2,7 @@ package dev.rondo.compat.differential;
 
 import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.RondoCluster;
+import dev.rondo.compat.testkit.RondoGroup;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.List;
@@ -37,8 +38,15 @@ public final class DifferentialRun implements Callable<Integer> {
     private boolean cluster;
 
     @Option(
+            names = "--replicated",
+            description =
+                    "hold a replicated server against redis-server, with any keys in all databases, at a node that"
+                            + " is not the primary; the digests of its three nodes are compared after each thousand commands")
+    private boolean replicated;
+
+    @Option(
             names = "--mode",
-            description = "commit-mode of the cluster: async, replica or raft, which has three nodes"
+            description = "commit-mode for --cluster and --replicated: async, replica or raft, which has three nodes"
                     + " (default: ${DEFAULT-VALUE})")
     private String mode = "async";
 
@@ -70,10 +78,27 @@ public final class DifferentialRun implements Callable<Integer> {
                 "seed %d, %d commands of %s%n",
                 seed, commands, chosen.stream().map(CommandFamily::name).toList());
         long beginNs = System.nanoTime();
-        DifferentialTester.Result result = disk
-                ? new DiskTester(differences(), chosen).run(seed, commands, maxDifferences)
-                : cluster ? compareCluster(chosen) : comparePlain(chosen);
+        DifferentialTester.Result result = compare(chosen);
         return report(result, (System.nanoTime() - beginNs) / 1e9);
+    }
+
+    private DifferentialTester.Result compare(List<CommandFamily> chosen) {
+        if (disk) {
+            return new DiskTester(differences(), chosen).run(seed, commands, maxDifferences);
+        }
+        if (replicated) {
+            return compareGroup(chosen);
+        }
+        return cluster ? compareCluster(chosen) : comparePlain(chosen);
+    }
+
+    private DifferentialTester.Result compareGroup(List<CommandFamily> chosen) {
+        try (OptionalServer model = new OptionalServer(modelPort, () -> RedisServers.plain(RedisServers.prompt()));
+                RondoGroup group = GroupTester.startGroup(mode)) {
+            EpisodeRunner runner = GroupTester.runner(model.port(), group, differences(model));
+            return new DifferentialTester(events ? runner.comparingEvents() : runner, GroupTester.generator(chosen))
+                    .run(seed, commands, maxDifferences);
+        }
     }
 
     private DifferentialTester.Result comparePlain(List<CommandFamily> chosen) {

@@ -20,12 +20,18 @@ import static dev.rondo.compat.differential.Args.value;
 import static dev.rondo.compat.differential.Args.word;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The command families of the differential tester. Some commands cannot be compared one by one (pub/sub, CLIENT REPLY,
  * MONITOR, SHUTDOWN, blocking commands). The tests with real clients cover them.
  */
 public final class Families {
+    private static final List<String> DATABASES =
+            IntStream.range(0, 16).mapToObj(Integer::toString).toList();
+    private static final String WRITE_TO_TWO_DATABASES =
+            "redis.call('DEL', ARGV[1]) redis.call('SELECT', ARGV[2]) return redis.call('RPUSH', ARGV[1], 'moved')";
+
     private Families() {}
 
     /** All families. A run can choose some of them by name. */
@@ -156,6 +162,20 @@ public final class Families {
                 .command(4, "SADD", key(), repeated(1, 4, value()))
                 .command(1, "FLUSHALL", optionally(40, oneWordOf("SYNC", "ASYNC", "junk")))
                 .command(1, "FLUSHDB", optionally(40, oneWordOf("SYNC", "ASYNC", "junk")));
+    }
+
+    /** Not among {@link #all}, because redis-server has only one database in a cluster. */
+    static CommandFamily databases() {
+        // Most commands stay in a few databases, so that they find the keys of one another.
+        Arg database = drawn(draw -> draw.percent(70) ? draw.oneOf("0", "1") : draw.pick(DATABASES));
+        return CommandFamily.named("databases")
+                .command(6, "SELECT", database)
+                .command(3, "SWAPDB", database, database)
+                .command(10, "MOVE", key(), database)
+                .command(10, "COPY", key(), key(), word("DB"), database, optionally(50, word("REPLACE")))
+                .unspoiled(
+                        3, ReplyRule.EXACT, "EVAL", drawn(draw -> WRITE_TO_TWO_DATABASES), word("0"), key(), database)
+                .command(1, "FLUSHDB");
     }
 
     static CommandFamily transactions() {

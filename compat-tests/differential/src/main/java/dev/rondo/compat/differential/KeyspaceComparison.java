@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Compares all data of two servers:
@@ -23,8 +24,7 @@ import java.util.function.Function;
 final class KeyspaceComparison {
     private static final ReplyRule CLOSE_IN_TIME = ReplyRule.within(2000);
 
-    /** The databases that random commands use. A cluster of Redis has only the first. */
-    private static final List<String> DATABASES = List.of("0", "1");
+    private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d+):");
 
     private static final long REMOVAL_NS = 5_000_000_000L;
     private static final long LOOK_NS = 5_000_000;
@@ -74,7 +74,7 @@ final class KeyspaceComparison {
 
     /** @param comparison compares the selected database; its argument is the model's keys in it */
     private Optional<Mismatch> inEachDatabase(int steps, Function<Set<String>, Optional<Mismatch>> comparison) {
-        for (String database : DATABASES) {
+        for (String database : databases()) {
             Reply selected = model.inspect("SELECT", database);
             if (selected.equals(NOT_IN_CLUSTER)) {
                 continue;
@@ -87,6 +87,17 @@ final class KeyspaceComparison {
             }
         }
         return Optional.empty();
+    }
+
+    /** The databases that most random commands use, and all others that have keys on either side. */
+    private Set<String> databases() {
+        Set<String> databases = new TreeSet<>(List.of("0", "1"));
+        for (Side side : List.of(model, candidate)) {
+            DATABASE.matcher(side.inspect("INFO", "keyspace").asText())
+                    .results()
+                    .forEach(line -> databases.add(line.group(1)));
+        }
+        return databases;
     }
 
     private Optional<Mismatch> firstValue(int steps, Set<String> keys) {

@@ -83,9 +83,14 @@ public final class RondoNodes {
 
     /** Like {@link #launch}, with a Raft election timeout of three seconds in place of half a second. */
     static ServerProcess launchWithSlowElections(int port, List<Integer> otherBusPorts, String... directives) {
+        return launch(commandLineWithSlowElections(), port, otherBusPorts, directives);
+    }
+
+    /** Like {@link #commandLine()}, with a Raft election timeout of three seconds. */
+    public static List<String> commandLineWithSlowElections() {
         List<String> flags = new ArrayList<>(JVM_FLAGS);
         flags.add("-Drondo.election-ticks=60");
-        return launch(java(flags), port, otherBusPorts, directives);
+        return java(flags);
     }
 
     /** Starts a node that runs any program. The arguments of the node follow {@code commandLine}. */

@@ -35,6 +35,7 @@ import picocli.CommandLine.Spec;
             DiskBench.class,
             RaftBench.class,
             GatewayBench.class,
+            FailoverBench.class,
             MemoryBench.class,
             FillBench.class,
             TailBench.class

@@ -71,20 +71,39 @@ install_node_clients() {
 # nothing.
 install_python_client() {
     python_client=
-    find_redis_py && return 0
+    find_python redis.cluster,celery && return 0
     echo "Missing: redis-py and Celery; installing them." >&2
     install_packages python3-redis python3-celery
-    find_redis_py ||
+    find_python redis.cluster,celery ||
         python_client="Not tried: redis-py and Celery. For that, install python3-redis, 4.1 or newer, and python3-celery."
 }
 
+# Sets $RONDO_PYTHON to a Python that has some modules: find_python MODULE,...
 # The system's package is for the system's Python, which need not be the first in the path.
-find_redis_py() {
-    for RONDO_PYTHON in python3 /usr/bin/python3; do
-        export RONDO_PYTHON
-        ! "$RONDO_PYTHON" -c 'import redis.cluster, celery' 2>/dev/null || return 0
+find_python() {
+    for python in python3 /usr/bin/python3; do
+        if "$python" -c "import $1" 2>/dev/null; then
+            export RONDO_PYTHON="$python"
+            return 0
+        fi
     done
     return 1
+}
+
+# Finds Sidekiq, RQ, Django and Laravel, or installs them. Sets $applications to why they are not tried, or to nothing.
+install_applications() {
+    applications=
+    find_applications && return 0
+    echo "Missing: Sidekiq, RQ, Django or Laravel; installing them." >&2
+    set -- ruby-sidekiq python3-celery python3-rq python3-django-redis php-cli php-laravel-framework php-redis
+    install_packages "$@"
+    find_applications || applications="Not tried: applications across a failover. For that, install $*."
+}
+
+find_applications() {
+    command -v sidekiq >/dev/null &&
+        php -r 'require "Illuminate/autoload.php"; new Redis();' >/dev/null 2>&1 </dev/null &&
+        find_python redis.cluster,celery,rq,django,django_redis
 }
 
 # Finds SeaweedFS, or installs it from conda-forge. Sets $s3_server to why S3 is not tried, or to nothing.

@@ -135,3 +135,13 @@ export class Writers {
         return wrong;
     }
 }
+
+/** The script's side of ClientScript.ask: each line of the input names a handler and its arguments. */
+export async function serve(handlers) {
+    for await (const line of createInterface({ input: process.stdin })) {
+        const [name, ...args] = line.split(' ');
+        console.log(`= ${await handlers[name](...args) ?? 'OK'}`);
+    }
+    finish();
+    process.exit();
+}

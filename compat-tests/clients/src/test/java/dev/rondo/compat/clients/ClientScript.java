@@ -7,6 +7,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,16 @@ import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 
 /**
- * A script of src/test/node or src/test/python that tries a client: it prints a line for every check, and at some
+ * A script in a folder of src/test that tries a client: it prints a line for every check, and at some
  * points waits to be told what has happened. It is ended when it takes too long; what it printed by then is in the
  * message of the failure.
  */
 final class ClientScript implements AutoCloseable {
+    /** The Python that has redis-py: {@code ./rondo test} says which that is. */
+    static final String PYTHON = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
+
     private static final int TIMEOUT_S = 240;
+    private static final String ANSWER = "= ";
 
     private final Process process;
     private final BufferedReader output;
@@ -45,24 +50,31 @@ final class ClientScript implements AutoCloseable {
         return start("node", "node", script, "gateway", "127.0.0.1:" + RondoCluster.gatewayOf(node));
     }
 
-    /** Starts a script in the Python that has redis-py: {@code ./rondo test} says which that is. */
+    /** Starts a script in Python. */
     static ClientScript inPython(String script, String mode, List<ServerProcess> nodes) {
-        String python = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
-        return start("python", python, script, mode, addresses(nodes));
+        return start("python", PYTHON, script, mode, addresses(nodes));
     }
 
     private static String addresses(List<ServerProcess> nodes) {
         return nodes.stream().map(node -> "127.0.0.1:" + node.port()).collect(Collectors.joining(","));
     }
 
-    private static ClientScript start(String folder, String program, String script, String mode, String addresses) {
+    /** Prepares a program that runs in a folder of src/test. */
+    static ProcessBuilder program(String folder, String program, String... arguments) {
+        ProcessBuilder builder = new ProcessBuilder(program).redirectErrorStream(true);
+        builder.command().addAll(List.of(arguments));
+        builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
+        Path scripts = RepositoryRoot.find().resolve("compat-tests/clients/src/test/" + folder);
+        return builder.directory(scripts.toFile());
+    }
+
+    static ClientScript start(String folder, String program, String... arguments) {
+        return start(program(folder, program, arguments));
+    }
+
+    static ClientScript start(ProcessBuilder program) {
         try {
-            return new ClientScript(new ProcessBuilder(program, script, mode, addresses)
-                    .directory(RepositoryRoot.find()
-                            .resolve("compat-tests/clients/src/test/" + folder)
-                            .toFile())
-                    .redirectErrorStream(true)
-                    .start());
+            return new ClientScript(program.start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -120,6 +132,17 @@ final class ClientScript implements AutoCloseable {
                 .map(line -> List.of(line.substring(prefix.length()).strip().split(" ", -1)))
                 .findFirst()
                 .orElseThrow(() -> failure("did not print \"" + prefix + "\""));
+    }
+
+    /** Sends a request, and returns the answer: the rest of the next line that begins with "= ". */
+    String ask(String request) {
+        tell(request);
+        for (String line = nextLine(); line != null; line = nextLine()) {
+            if (line.startsWith(ANSWER)) {
+                return line.substring(ANSWER.length());
+            }
+        }
+        throw failure("ended and did not answer \"" + request + "\"");
     }
 
     void tell(String word) {

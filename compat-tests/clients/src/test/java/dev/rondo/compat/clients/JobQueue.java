@@ -1,0 +1,113 @@
+package dev.rondo.compat.clients;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.testkit.ServerProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
+
+/**
+ * A library for jobs. Its producer answers "add QUEUE JOB...". Its workers print "done JOB", so the proof that a job
+ * has run is outside of the server.
+ *
+ * <p>Between {@link #begin} and {@link #resume}, the queue "live" has a worker that waits for jobs, and the queue
+ * "backlog" has jobs that wait for a worker. No job is on its way to a worker, because several libraries lose such a
+ * job with any server.
+ */
+final class JobQueue implements Application {
+    private static final int JOBS = 10;
+    private static final Pattern DONE = Pattern.compile("done (\\w+-\\d+)");
+
+    private final ClientScript producer;
+    private final Function<String, ProcessBuilder> workerOfQueue;
+    private final List<Process> workers = new ArrayList<>();
+    private final Path folder = ServerProcess.newFolder("workers");
+    private final Path log = folder.resolve("workers.log");
+    private final List<String> expected = new ArrayList<>();
+    private List<String> backlog;
+
+    JobQueue(ProcessBuilder producer, Function<String, ProcessBuilder> workerOfQueue) {
+        this.producer = ClientScript.start(producer);
+        this.workerOfQueue = workerOfQueue;
+        startWorker("live");
+    }
+
+    @Override
+    public void begin() {
+        expected.addAll(add("live", "before"));
+        awaitExpected();
+        backlog = add("backlog", "queued");
+    }
+
+    @Override
+    public void resume() {
+        expected.addAll(add("live", "after"));
+        expected.addAll(backlog);
+        startWorker("backlog");
+    }
+
+    @Override
+    public void finish() {
+        awaitExpected();
+    }
+
+    private List<String> add(String queue, String batch) {
+        List<String> jobs =
+                IntStream.range(0, JOBS).mapToObj(i -> batch + "-" + i).toList();
+        assertEquals("OK", producer.ask("add " + queue + " " + String.join(" ", jobs)));
+        return jobs;
+    }
+
+    private void startWorker(String queue) {
+        try {
+            workers.add(workerOfQueue
+                    .apply(queue)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits until each expected job has run exactly once. */
+    private void awaitExpected() {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(90))
+                .pollDelay(Duration.ZERO)
+                .failFast(() -> {
+                    boolean areAlive = workers.stream().allMatch(Process::isAlive);
+                    String output = Files.readString(log);
+                    assertTrue(areAlive && !output.contains("CROSSSLOT"), output);
+                })
+                .untilAsserted(() -> {
+                    String output = Files.readString(log);
+                    List<String> done = DONE.matcher(output)
+                            .results()
+                            .map(job -> job.group(1))
+                            .sorted()
+                            .toList();
+                    assertEquals(expected.stream().sorted().toList(), done, output);
+                });
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+        for (Process worker : workers) {
+            List<ProcessHandle> forks = worker.descendants().toList();
+            worker.destroyForcibly();
+            forks.forEach(ProcessHandle::destroyForcibly);
+        }
+        ServerProcess.removeFolder(folder);
+    }
+}

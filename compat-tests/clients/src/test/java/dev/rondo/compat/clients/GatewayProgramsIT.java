@@ -26,7 +26,7 @@ class GatewayProgramsIT {
     /** The prefix of all keys of bullmq.mjs. */
     private static final String QUEUE = "{bull}";
 
-    private static final int BULLMQ_CHECKS = 4;
+    private static final int BULLMQ_CHECKS = 5;
     /** The number of prices, carts and keys of redis-cli: enough that every node has some. */
     private static final int KEYS = 16;
 

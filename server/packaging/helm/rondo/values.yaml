@@ -7,6 +7,9 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
+# "false" makes a replicated server: each pod has all keys, and every Redis client works. It needs persistence, and 3 or
+# 5 nodes. It can't change later.
+sharded: true
 # The number of pods. Mode raft needs at least 3.
 nodes: 3
 # async, replica or raft.
@@ -42,7 +45,7 @@ stop:
   # Then it has this long to hand over its slots.
   handoverSeconds: 60
 
-# A Service that shows the cluster as one plain server.
+# A Service that shows the cluster as one plain server. Only for a sharded cluster.
 gateway:
   enabled: true
   type: ClusterIP

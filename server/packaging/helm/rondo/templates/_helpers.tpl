@@ -17,12 +17,13 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{/* The file rondo.conf. The first three pods are the seeds. */}}
 {{- define "rondo.conf" -}}
 {{- $name := include "rondo.name" . }}
-{{- $isRaft := eq .Values.commitMode "raft" }}
+{{- $isRaft := or (eq .Values.commitMode "raft") (not .Values.sharded) }}
+{{- $form := ternary "commitMode raft" "a replicated server" .Values.sharded }}
 {{- if and $isRaft (not .Values.persistence.enabled) }}
-{{- fail "commitMode raft needs persistence.enabled" }}
+{{- fail (print $form " needs persistence.enabled") }}
 {{- end }}
 {{- if and $isRaft (lt (int .Values.nodes) 3) }}
-{{- fail "commitMode raft needs at least 3 nodes, or each stop of a pod takes the majority away" }}
+{{- fail (print $form " needs at least 3 nodes, or each stop of a pod takes the majority away") }}
 {{- end }}
 {{- if and .Values.backup.s3 .Values.backup.claim }}
 {{- fail "choose either backup.s3 or backup.claim" }}
@@ -36,6 +37,9 @@ cluster-name {{ $name }}.{{ .Release.Namespace }}
 {{- if gt (len $seeds) 1 }}
 join {{ join "," $seeds }}
 {{- end }}
+{{- if not .Values.sharded }}
+cluster-enabled no
+{{- end }}
 commit-mode {{ .Values.commitMode }}
 {{- if and .Values.persistence.enabled (not $isRaft) }}
 appendonly yes
@@ -45,7 +49,7 @@ requirepass-file /run/secrets/rondo/password
 cluster-secret-file /run/secrets/rondo/cluster-secret
 enable-admin-command local
 metrics-port 9121
-{{- if .Values.gateway.enabled }}
+{{- if and .Values.sharded .Values.gateway.enabled }}
 gateway-port 6380
 {{- end }}
 {{- if .Values.tls.secret }}

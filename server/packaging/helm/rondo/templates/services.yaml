@@ -17,7 +17,8 @@ spec:
     - {name: transport, port: 16479}
     - {name: metrics, port: 9121}
 ---
-# Cluster clients begin here, at a node that serves, and then connect to all pods.
+# Cluster clients begin here, at a node that serves, and then connect to all pods. In a replicated server, each pod
+# passes its clients on to the primary.
 apiVersion: v1
 kind: Service
 metadata:
@@ -30,7 +31,7 @@ spec:
     {{- include "rondo.selector" . | nindent 4 }}
   ports:
     - {name: client, port: 6379}
-{{- if .Values.gateway.enabled }}
+{{- if and .Values.sharded .Values.gateway.enabled }}
 ---
 # For clients that know nothing of clusters, or can't reach pods.
 apiVersion: v1

@@ -90,7 +90,7 @@ spec:
           {{- end }}
           ports:
             - {name: client, containerPort: 6379}
-            {{- if .Values.gateway.enabled }}
+            {{- if and .Values.sharded .Values.gateway.enabled }}
             - {name: gateway, containerPort: 6380}
             {{- end }}
             - {name: bus, containerPort: 16379}

@@ -113,7 +113,8 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return isUnsharded() || text(COMMIT_MODE, "").equals(RAFT);
     }
 
-    private boolean isUnsharded() {
+    /** Whether the nodes are a replicated server. */
+    public boolean isUnsharded() {
         return text(SHARDED, "").equals("no");
     }
 

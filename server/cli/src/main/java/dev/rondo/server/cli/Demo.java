@@ -76,11 +76,13 @@ public final class Demo {
 
     private final PrintStream out;
     private final Path directory;
+    private final boolean isReplicated;
     private final List<DemoNode> nodes = new ArrayList<>();
     private volatile boolean stopping;
 
     /** Creates a demo that writes to {@code out} and keeps the nodes' data below {@code directory}. */
-    public Demo(PrintStream out, Path directory) {
+    public Demo(PrintStream out, Path directory, boolean isReplicated) {
+        this.isReplicated = isReplicated;
         this.out = out;
         this.directory = directory;
     }
@@ -103,7 +105,11 @@ public final class Demo {
             return 1;
         }
         long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
-        show(tookMs);
+        if (isReplicated) {
+            showGroup(tookMs);
+        } else {
+            show(tookMs);
+        }
         watch(ports);
         return 0;
     }
@@ -173,8 +179,8 @@ public final class Demo {
                 Integer.toString(port + CONSOLE_OFFSET),
                 "--enable-admin-command",
                 "yes",
-                "--appendonly",
-                "yes",
+                isReplicated ? "--cluster-enabled" : "--appendonly",
+                isReplicated ? "no" : "yes",
                 "--join",
                 String.join(",", seeds));
     }
@@ -196,8 +202,11 @@ public final class Demo {
     }
 
     /** Whether the node sees a complete cluster: an equal share of slots for each node, and a replica of each slot. */
-    private static boolean isReady(DemoNode node) {
+    private boolean isReady(DemoNode node) {
         try (RespClient client = RespClient.connect(HOST, node.port, 1000)) {
+            if (isReplicated) {
+                return raftInfo(client).contains("raft_replicas_in_sync:" + (NODES - 1));
+            }
             if (!String.valueOf(client.command("CLUSTER", "INFO")).contains("cluster_state:ok")) {
                 return false;
             }
@@ -241,6 +250,32 @@ public final class Demo {
         out.println("or from Java, with Jedis:");
         out.println("  var jedis = RedisClusterClient.create(new HostAndPort(\"" + HOST + "\", " + port + "));");
         out.println("  jedis.set(\"hello\", \"world\");");
+        suggestFaults(port);
+    }
+
+    private static List<String> raftInfo(RespClient client) throws IOException {
+        client.command("RONDO", "LOCAL");
+        return String.valueOf(client.command("INFO", "raft")).lines().toList();
+    }
+
+    private void showGroup(long tookMs) throws IOException {
+        int port = nodes.get(0).port;
+        out.printf("The replicated server is ready after %.1f s.%n%n", tookMs / 1000.0);
+        for (DemoNode node : nodes) {
+            try (RespClient client = RespClient.connect(HOST, node.port, 5000)) {
+                String role = raftInfo(client).contains("raft_role:primary") ? "primary" : "replica";
+                out.printf("  %s:%d  pid %d  %s%n", HOST, node.port, node.process.pid(), role);
+            }
+        }
+        out.println();
+        out.println("Look at it in a browser: http://" + HOST + ":" + (port + CONSOLE_OFFSET) + "/");
+        out.println("Try it from another shell. Every port leads to the primary:");
+        out.println("  redis-cli -p " + port + " mset hello world answer 42");
+        out.println("  redis-cli -p " + nodes.get(1).port + " get hello");
+        suggestFaults(port);
+    }
+
+    private void suggestFaults(int port) {
         out.println("Cut a node off:");
         out.println("  ./rondo admin --node " + HOST + ":" + port + " break-link " + HOST + ":" + nodes.get(1).port);
         out.println("Then kill -9 one of the pids above, and go on reading and writing. Ctrl-C stops everything;");
@@ -256,7 +291,8 @@ public final class Demo {
                 if (!node.process.isAlive() && !stopping) {
                     alive.remove(node);
                     out.println();
-                    out.println("Node " + node.port + " is away; the others serve its slots. Bring it back with:");
+                    out.println("Node " + node.port + " is away; the others serve its "
+                            + (isReplicated ? "keys" : "slots") + ". Bring it back with:");
                     out.println(
                             "  ./rondo server " + String.join(" ", serverArguments(node.port, ports, node.directory)));
                 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.cli;
 
 import dev.rondo.server.bootstrap.recovery.Recovery;
+import dev.rondo.server.config.Form;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -26,7 +27,8 @@ final class Recover {
         spec.usageMessage()
                 .description(
                         "Makes a new cluster, or an RDB file, from the folders that are left of a cluster of commit"
-                                + " mode raft. Says what may be missing. Does not change these folders.");
+                                + " mode raft, or of a replicated server. Says what may be missing."
+                                + " Does not change these folders.");
         spec.addPositional(PositionalParamSpec.builder()
                 .type(Path[].class)
                 .paramLabel("FOLDER")
@@ -90,7 +92,9 @@ final class Recover {
         }
         out.println(recovery.report().keys() + " keys are in " + target + ".");
         recovery.report().findings().forEach(out::println);
-        if (!isToFile) {
+        if (!isToFile && recovery.report().form() == Form.REPLICATED) {
+            out.println("Start one node on " + target + ", and the others with empty folders.");
+        } else if (!isToFile) {
             out.println("Start one node on " + target + " without --join. Then let nodes with empty folders join it.");
         }
     }

@@ -59,7 +59,7 @@ final class Subcommands {
         }
         ParseResult subcommand = result.subcommand();
         return switch (subcommand.commandSpec().name()) {
-            case "demo" -> demo();
+            case "demo" -> demo(subcommand.hasMatchedOption("--replicated"));
             case "admin" -> Admin.run(subcommand, System.out, System.err);
             case "recover" -> Recover.run(subcommand, System.out, System.err);
             case "import" -> Import.run(subcommand, keysOf(), System.out, System.err);
@@ -78,13 +78,16 @@ final class Subcommands {
     private static CommandSpec demoSpec() {
         CommandSpec spec = CommandSpec.create();
         spec.usageMessage().description("Runs a cluster of three nodes on this machine until it is stopped.");
+        spec.addOption(OptionSpec.builder("--replicated")
+                .description("a replicated server without shards, for any Redis client")
+                .build());
         spec.mixinStandardHelpOptions(true);
         return spec;
     }
 
-    private static int demo() throws InterruptedException {
+    private static int demo(boolean isReplicated) throws InterruptedException {
         try {
-            return new Demo(System.out, Path.of("data", "demo")).run();
+            return new Demo(System.out, Path.of("data", isReplicated ? "demo-replicated" : "demo"), isReplicated).run();
         } catch (IOException e) {
             System.err.println("rondo: " + e.getMessage());
             return 1;

@@ -10,6 +10,7 @@ import dev.rondo.server.LocalCluster;
 import dev.rondo.server.RondoServer;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.config.StartException;
+import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -93,6 +94,21 @@ class RondoTestTest {
             assertNotSame(cluster, own);
             try (WireClient client = WireClient.to(own.primaryOf("a").port())) {
                 assertEquals("OK", client.call("MSET", "a", "1", "b", "2"));
+            }
+        }
+    }
+
+    @Nested
+    @RondoTest(sharded = false, directives = "commit-mode raft")
+    class Replicated {
+        @Test
+        void keepsItsKeysWhenThePrimaryIsKilled(LocalCluster group) {
+            try (WireClient client = WireClient.to(group.replicas().get(0).port())) {
+                assertEquals("OK", client.call("MSET", "a", "1", "b", "2"));
+            }
+            group.kill(group.primary());
+            try (WireClient client = WireClient.to(group.primary().port())) {
+                assertEquals(List.of("1", "2"), client.call("MGET", "a", "b"));
             }
         }
     }

@@ -444,7 +444,9 @@ final class NodeAssembly {
         parts.add(backups::addTo);
         if (cluster != null) {
             parts.add(new ClusterMetrics(
-                    cluster, node().databases().get(0), node().commitMode().stats())::addTo);
+                    cluster,
+                    isSharded() ? node().databases().get(0) : null,
+                    node().commitMode().stats())::addTo);
         }
         if (raft != null) {
             parts.add(raft::addTo);

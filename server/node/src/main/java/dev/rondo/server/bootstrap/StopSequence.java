@@ -22,6 +22,7 @@ import dev.rondo.server.persistence.Storage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ final class StopSequence {
     private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
 
     private static final long DRAIN_TIMEOUT_MS = 5_000;
+    private static final long REFUSED_STOP_TIMEOUT_S = 30;
     private static final long MS_PER_S = 1000;
 
     private final Config config;
@@ -205,6 +207,14 @@ final class StopSequence {
     void closeAfterFailedStart() {
         exitCode = closing.get() ? exitCode : 1;
         close();
+        try {
+            // A node that was refused stops on another thread. The caller may want to use its folder and ports.
+            if (stopReason != null && !stopped.await(REFUSED_STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+                log.warn("The node has not stopped yet");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** See {@link NodeLifecycle#close}. */

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * generated from them.
  */
 public final class Config {
+
     /** Refuses values that are valid for a directive, but that this node can't use. */
     public interface Check<T> {
         void check(T value) throws ConfigException;

@@ -4,6 +4,7 @@ import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class Logins {
     private static final byte[] AUTH = Ascii.bytes("AUTH");
     private static final byte[] RONDO = Ascii.bytes("RONDO");
+    private static final byte[] LOCAL = Ascii.bytes("LOCAL");
     private static final byte[] LINK = Ascii.bytes("LINK");
     private static final byte[] EXCLUSIVE = Ascii.bytes("EXCLUSIVE");
     private static final byte[] ACT = Ascii.bytes("ACT");
@@ -65,15 +67,23 @@ final class Logins {
     /** @param login null for the user of clients that don't log in */
     Handshake handshake(@Nullable Login login, NodeAddress node) {
         if (login == null) {
-            return new Handshake(node.endpoint(), List.of());
+            return asClient(node, List.of());
         }
         ChannelOpener transport = node.transport();
         if (transport == null || !isProven(login)) {
             byte[][] auth = {AUTH, login.user(), node.isOwn() ? login.password() : NO_PASSWORD};
-            return new Handshake(node.endpoint(), List.<byte[][]>of(auth));
+            return asClient(node, List.<byte[][]>of(auth));
         }
         byte[][] link = {RONDO, LINK, EXCLUSIVE};
         byte[][] act = {RONDO, ACT, login.user(), RESP2};
         return new Handshake(transport, List.of(link, act));
+    }
+
+    private Handshake asClient(NodeAddress node, List<byte[][]> login) {
+        List<byte[][]> requests = new ArrayList<>(login);
+        if (nodes.relayClients()) {
+            requests.add(0, new byte[][] {RONDO, LOCAL});
+        }
+        return new Handshake(node.endpoint(), requests);
     }
 }

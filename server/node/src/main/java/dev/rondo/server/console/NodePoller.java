@@ -45,7 +45,7 @@ final class NodePoller implements Upstream.Events {
     private static final Map<String, byte[][]> OF_THE_CLUSTER = new LinkedHashMap<>();
 
     static {
-        OF_EACH_NODE.put("info", words("INFO server clients memory stats keyspace"));
+        OF_EACH_NODE.put("info", words("INFO server clients memory stats replication keyspace"));
         OF_EACH_NODE.put("latency", words("LATENCY HISTOGRAM"));
         OF_EACH_NODE.put("links", words("RONDO LINKS"));
         OF_EACH_NODE.put(SLOT_STATS, words("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 8"));

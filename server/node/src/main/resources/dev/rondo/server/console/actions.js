@@ -1,6 +1,6 @@
 // What the buttons of the cluster do: the actions of ./rondo admin. The page shows the error of one that fails.
 
-import { answering, label, nodes, self } from './cluster.js';
+import { answering, isGroup, label, nodes, self } from './cluster.js';
 import { compare } from './replicas.js';
 import { confirmed, count, element, find, many, notify, onClick, write } from './dom.js';
 import { ask } from './resp.js';
@@ -9,10 +9,11 @@ const MAX_DIFFERENCES = 8;
 
 export async function removeNode(name) {
   if (await confirmed(`Remove ${name} from the cluster?`,
-    'The node hands over its slots and ends. Clients notice nothing. Only its machine can start it again.',
+    `${isGroup() ? 'The node ends, and its clients must connect again.'
+      : 'The node hands over its slots and ends. Clients notice nothing.'} Only its machine can start it again.`,
     'Remove')) {
     await ask(self, 'CLUSTER', 'LEAVE', name);
-    notify(`${name} hands over its slots.`);
+    notify(isGroup() ? `${name} leaves the group.` : `${name} hands over its slots.`);
   }
 }
 

@@ -26,6 +26,10 @@ export let obstacle = '';
 export let safety = null;
 /** Whether this is a server without a cluster. */
 export let isPlain = false;
+/** Whether this is a replicated server. It looks like a plain one with several nodes. */
+export const isGroup = () => isPlain && nodes.size > 1;
+/** The primary of a replicated server; undefined if none answers. */
+export const groupPrimary = () => (isGroup() ? answering().find(({ info }) => info.role === 'master')?.name : undefined);
 
 function node(name) {
   if (!nodes.has(name)) {
@@ -159,6 +163,11 @@ function useSlots(ranges) {
   const before = primaries(slots);
   slots = ranges;
   if (!before.length) return;
+  if (isGroup()) {
+    const primary = slots[0]?.owners[0];
+    if (primary && primary !== before[0]) tell(`${label(primary)} is the primary.`);
+    return;
+  }
   const moved = new Map();
   primaries(slots).forEach((primary, slot) => {
     if (primary !== before[slot]) {
@@ -202,7 +211,10 @@ function takeReply(topic, name, reply) {
     obstacle = reply.message;
   } else if (topic === 'cluster-slots' && reply.message.includes('cluster support disabled')) {
     isPlain = true;
-    useSlots([{ first: 0, last: SLOTS - 1, owners: [name], target: [name] }]);
+  }
+  if (isPlain && obstacle) { // RONDO SLOTS gives no answer
+    const owners = [isGroup() ? groupPrimary() : self].filter(Boolean);
+    useSlots([{ first: 0, last: SLOTS - 1, owners, target: owners }]);
   }
 }
 

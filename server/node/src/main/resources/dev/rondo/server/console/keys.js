@@ -1,6 +1,6 @@
 // The browser of keys. It asks for everything in parts: keys with SCAN, and values page by page.
 
-import { sorted } from './cluster.js';
+import { groupPrimary, isGroup, sorted } from './cluster.js';
 import { count, duration, element, find, many, size } from './dom.js';
 import { ReplyError, askIn, bytesOf, pairs, sendIn, shown } from './resp.js';
 
@@ -17,7 +17,7 @@ const expiry = (ms) => (ms < 0 ? 'never' : `in ${duration(ms)}`);
 /** The keys of all nodes, one node after the other. */
 async function* scan(database, pattern, type) {
   for (const { name, primarySlots } of sorted()) {
-    if (primarySlots === 0) continue;
+    if (isGroup() ? name !== groupPrimary() : primarySlots === 0) continue;
     let cursor = '0';
     do {
       const words = ['SCAN', cursor, 'MATCH', bytesOf(pattern), 'COUNT', KEYS_IN_STEP, ...(type ? ['TYPE', type] : [])];

@@ -1,7 +1,9 @@
 // The view of the cluster: ring, tables and buttons.
 
 import { breakLink, healLink, removeNode } from './actions.js';
-import { colour, isPlain, nodes, news, obstacle, safety, self, slots, sorted, label, SLOTS } from './cluster.js';
+import {
+  colour, groupPrimary, isGroup, isPlain, nodes, news, obstacle, safety, self, slots, sorted, label, SLOTS,
+} from './cluster.js';
 import { count, duration, element, find, many, match, size, svg, write } from './dom.js';
 
 const CENTRE = 200;
@@ -101,12 +103,14 @@ function condition() {
   const away = sorted().filter((each) => !isStarting(each) && (each.isSilent || each.state === 'unreachable'));
   const excluded = sorted().filter(({ state }) => ['away', 'excluded'].includes(state));
   if (!slots.length) return ['busy', obstacle && 'This user may not see the cluster'];
+  if (unserved && isGroup()) return ['bad', 'The group has no primary'];
   if (unserved) return ['bad', many(unserved, 'slot is not served', 'slots are not served')];
   if (away.length) return ['bad', `${names(away)} can't be reached`];
   if (excluded.length) return ['bad', `${names(excluded)} is excluded from the cluster`];
   if (broken) return ['bad', many(broken, 'broken link', 'broken links')];
   if (moving) return ['busy', many(moving, 'slot is moving', 'slots are moving')];
   if (starting.length) return ['busy', `${names(starting)} is starting`];
+  if (isGroup()) return ['good', `${nodes.size} nodes, the primary is ${label(slots[0].owners[0])}`];
   return ['good', `${many(nodes.size, 'node', 'nodes')}, all slots served`];
 }
 
@@ -143,7 +147,7 @@ function updateNode(row, of) {
   write(state, [
     isWell ? 'reachable' : isStarting(of) ? 'starting' : of.isSilent ? 'no answer' : of.state,
     isWell && of.stopRefusal && 'must not stop',
-    of.isCoordinator && 'coordinator',
+    isGroup() ? (of.name === groupPrimary() ? 'primary' : 'replica') : of.isCoordinator && 'coordinator',
     of.name === self && 'this page',
   ].filter(Boolean).join(', '));
   [
@@ -189,9 +193,10 @@ export function render() {
   ring();
   match(find('nodes'), sorted(), ({ name }) => name, nodeRow, updateNode);
   match(find('links'), links(), ({ pair }) => pair.join(), linkRow, updateLink);
-  write(find('links-hint'), isPlain ? 'This server has no cluster.'
+  write(find('links-hint'), isPlain && !isGroup() ? 'This server has no cluster.'
     : obstacle && 'Links are shown to users who may send RONDO, if nodes run with --enable-admin-command yes.');
-  document.querySelectorAll('.for-admins').forEach((button) => { button.hidden = isPlain || obstacle !== ''; });
+  document.querySelectorAll('.for-admins').forEach((button) => { button.hidden = obstacle !== ''; });
+  if (isPlain) ['rebalance', 'compare'].forEach((id) => { find(id).hidden = true; });
   match(find('news'), news.slice(0, 8), ({ at, key }) => `${at} ${key}`, () => element('li'), (item, { at, text }) => {
     write(item, `${new Date(at).toLocaleTimeString('en-GB')}  ${text}`);
   });

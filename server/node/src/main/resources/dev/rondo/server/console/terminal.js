@@ -1,6 +1,6 @@
 // The command line.
 
-import { self, sorted } from './cluster.js';
+import { groupPrimary, self, sorted } from './cluster.js';
 import { element, find, match } from './dom.js';
 import { ReplyError, ask, bytesOf, shown } from './resp.js';
 
@@ -58,11 +58,17 @@ async function run(line) {
   }
 }
 
-/** Offers the present nodes. */
+let offeredPrimary;
+
+/** Offers the present nodes. In a replicated server, it chooses each new primary. */
 export function render() {
   const target = find('target');
   const option = ({ name }) => element('option', { selected: name === self }, name);
   match(target, sorted(), ({ name }) => name, option, () => {});
+  if (groupPrimary() && groupPrimary() !== offeredPrimary) {
+    offeredPrimary = groupPrimary();
+    target.value = offeredPrimary;
+  }
 }
 
 export function start() {

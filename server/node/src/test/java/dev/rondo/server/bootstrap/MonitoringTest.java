@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.RondoServer;
 import dev.rondo.server.WireClient;
+import dev.rondo.server.bootstrap.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -142,6 +143,19 @@ class MonitoringTest {
         });
     }
 
+    private String metricsOfAGroup() {
+        int port = PlainNode.freePort();
+        int busPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;
+        try (PlainNode node = new PlainNode(
+                "cluster-port", "" + busPort, "join", "127.0.0.1:" + busPort, "metrics-port", "" + port)) {
+            await().until(() -> get(port, "/ready").statusCode() == 200);
+            assertEquals("OK", node.connect().call("SET", "k", "v"));
+            String metrics = get(port, "/metrics").body();
+            assertTrue(has(metrics, "rondo_group_primary 1.0"), metrics);
+            return metrics;
+        }
+    }
+
     /** The names of all metrics that a node has, and of their values. */
     private static Set<String> names(String metrics) {
         return metrics.lines()
@@ -167,7 +181,7 @@ class MonitoringTest {
             assertEquals("PONG", two.connect().call("PING"));
             one.connect().call("NOSUCHCOMMAND");
             await().until(() -> get(port, "/ready").statusCode() == 200);
-            String metrics = get(port, "/metrics").body();
+            String metrics = get(port, "/metrics").body() + metricsOfAGroup();
             for (Path file : List.of(DASHBOARD, ALERTS, MANUAL)) {
                 Set<String> missing = namesIn(file);
                 assertTrue(missing.size() > 10, file.toString());

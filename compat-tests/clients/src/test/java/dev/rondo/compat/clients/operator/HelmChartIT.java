@@ -2,6 +2,7 @@ package dev.rondo.compat.clients.operator;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -124,6 +125,15 @@ class HelmChartIT {
     void anotherNumberOfNodesRestartsNoPod() throws IOException {
         assertEquals(podTemplate("nodes=1"), podTemplate("nodes=4"));
         assertNotEquals(podTemplate("config.replicas=1"), podTemplate("config.replicas=2"));
+    }
+
+    @Test
+    void aReplicatedServerHasNoGatewayAndNeedsThreeNodes() throws IOException {
+        String rendered = render("A replicated server", "");
+        String config = find(parse(rendered), ConfigMap.class).getData().get("rondo.conf");
+        assertTrue(config.contains(":16379\ncluster-enabled no\ncommit-mode async\nleave-timeout"), config);
+        assertFalse(rendered.contains("gateway"), rendered);
+        assertThrows(IllegalStateException.class, () -> render("A replicated server", "--set nodes=2"));
     }
 
     private Object podTemplate(String value) throws IOException {

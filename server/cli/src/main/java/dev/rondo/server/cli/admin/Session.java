@@ -54,15 +54,43 @@ final class Session implements AutoCloseable {
             throw new IOException("--node " + node + " is not HOST:PORT");
         }
         RespClient opened = RespClient.connect(node.substring(0, colon), port, TIMEOUT_MS, tls);
-        if (password != null) {
-            try {
+        try {
+            stayLocal(opened);
+            if (password != null) {
                 opened.command("AUTH", user, password);
-            } catch (IOException e) {
-                opened.close();
+            }
+            return opened;
+        } catch (IOException e) {
+            opened.close();
+            throw e;
+        }
+    }
+
+    /** Keeps a replica from relaying the connection. Nodes of the other forms don't know the command. */
+    private static void stayLocal(RespClient client) throws IOException {
+        try {
+            client.command("RONDO", "LOCAL");
+        } catch (RespClient.ReplyException e) {
+            if (!String.valueOf(e.getMessage()).matches("(ERR unknown|NOAUTH|NOPERM) .*")) {
                 throw e;
             }
         }
-        return opened;
+    }
+
+    /** A field of INFO raft; empty if the node lacks it. */
+    String raftField(String name) throws IOException {
+        return String.valueOf(command("INFO", "raft"))
+                .lines()
+                .filter(line -> line.startsWith(name + ":"))
+                .map(line -> line.substring(name.length() + 1))
+                .findFirst()
+                .orElse("");
+    }
+
+    /** The id of the node that the user has named. A replicated server has no CLUSTER MYID. */
+    String nodeId() throws IOException {
+        String id = raftField("raft_node_id");
+        return id.isEmpty() ? String.valueOf(command("CLUSTER", "MYID")) : id;
     }
 
     private static int port(String text) {

@@ -20,7 +20,7 @@ final class SlotActions {
 
     static List<Action> all() {
         return List.of(
-                Action.of("nodes", "Lists the nodes and how many slots each has.", SlotActions::nodes),
+                Action.of("nodes", "Lists the nodes, with their slots or roles.", SlotActions::nodes),
                 Action.of(
                         "slots", "Lists the slot ranges, their owners, and where they are moving.", SlotActions::slots),
                 Action.of(
@@ -34,8 +34,13 @@ final class SlotActions {
     }
 
     private static void nodes(Session session, ParseResult options) throws IOException {
+        List<Map<String, String>> nodes = maps(session.command("RONDO", "NODES"));
+        if (nodes.stream().anyMatch(node -> node.containsKey("role"))) {
+            printGroup(session, nodes);
+            return;
+        }
         TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "PRIMARY", "REPLICA", "WEIGHT", "ZONE", "");
-        for (Map<String, String> node : maps(session.command("RONDO", "NODES"))) {
+        for (Map<String, String> node : nodes) {
             table.row(
                     shortId(node.get("id")),
                     node.get("address"),
@@ -47,6 +52,20 @@ final class SlotActions {
                     "1".equals(node.get("coordinator")) ? "coordinator" : "");
         }
         table.print(session.out());
+    }
+
+    private static void printGroup(Session session, List<Map<String, String>> nodes) throws IOException {
+        TextTable table = new TextTable("NODE", "ADDRESS", "STATE", "ROLE", "ZONE");
+        for (Map<String, String> node : nodes) {
+            table.row(
+                    shortId(node.get("id")),
+                    node.get("address"),
+                    node.get("state"),
+                    node.get("role"),
+                    String.valueOf(node.get("zone")).isEmpty() ? "-" : node.get("zone"));
+        }
+        table.print(session.out());
+        session.raftField("raft_warning").lines().forEach(line -> session.out().println("Warning: " + line));
     }
 
     private static void slots(Session session, ParseResult options) throws IOException {

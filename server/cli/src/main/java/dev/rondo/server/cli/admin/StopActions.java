@@ -5,6 +5,7 @@ import static dev.rondo.server.cli.admin.Replies.shortId;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Model.OptionSpec;
@@ -116,7 +117,7 @@ final class StopActions {
             before = CheckReply.ask(session);
         }
         warn(session, before);
-        List<CheckReply.Node> nodes = name.isEmpty() ? before.nodes() : List.of(before.node(name));
+        List<CheckReply.Node> nodes = name.isEmpty() ? inRestartOrder(session, before) : List.of(before.node(name));
         for (CheckReply.Node node : nodes) {
             if (name.isEmpty() && !node.hasReported()) {
                 throw new IOException("no node was restarted, because " + node.address()
@@ -135,6 +136,17 @@ final class StopActions {
                     () -> afterRestart(CheckReply.ask(session), node, next, isForced));
             session.out().printf("%s is back after %.1f s.%n", node.address(), (System.nanoTime() - startNs) / 1e9);
         }
+    }
+
+    /** The primary of a replicated server comes last, so that clients see only one switch. */
+    private static List<CheckReply.Node> inRestartOrder(Session session, CheckReply answer) throws IOException {
+        List<String> last = maps(session.command("RONDO", "NODES")).stream()
+                .filter(node -> "primary".equals(node.get("role")))
+                .map(node -> String.valueOf(node.get("id")))
+                .toList();
+        return answer.nodes().stream()
+                .sorted(Comparator.comparing(node -> last.contains(node.id())))
+                .toList();
     }
 
     private static String afterRestart(
@@ -167,7 +179,7 @@ final class StopActions {
             return;
         }
         CheckReply.Node node = before.node(name);
-        boolean isOwn = node.id().equals(session.command("CLUSTER", "MYID"));
+        boolean isOwn = node.id().equals(session.nodeId());
         warn(session, before);
         stop(session, "CLUSTER", "LEAVE", node.id(), options.hasMatchedOption("--force"));
         session.out().println(node.address() + " hands over what it has.");
@@ -200,9 +212,7 @@ final class StopActions {
     }
 
     private static boolean isAbsentVoter(Session session, String name) throws IOException {
-        return String.valueOf(session.command("INFO", "raft"))
-                .lines()
-                .anyMatch(line -> line.startsWith("raft_absent_voters:") && line.contains(name));
+        return session.raftField("raft_absent_voters").contains(name);
     }
 
     private static void warn(Session session, CheckReply answer) {

@@ -6,11 +6,14 @@ import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.transaction.TransactionRecovery;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Replayer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotPosition;
+import dev.rondo.server.persistence.snapshot.SlotsFile;
+import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
@@ -31,7 +34,7 @@ import java.util.stream.Collectors;
  * Rebuilds the slots of each Raft group from the newest copy that can be read. Only one group is in memory at a time.
  * So each is loaded twice: first to find the decisions on transactions, and then for the result. For one thread.
  */
-final class RecoveredGroups {
+final class RecoveredGroups implements RecoveredKeys {
     /** Takes the slots of a group, which are not locked. */
     @FunctionalInterface
     interface Sink {
@@ -106,6 +109,18 @@ final class RecoveredGroups {
         }
     }
 
+    @Override
+    public void appendTo(RdbFileWriter file) throws IOException {
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            recover(group, slots -> SlotsFile.appendKeys(slots, file));
+        }
+    }
+
+    @Override
+    public void writeCheckpoint(int group, Path file) throws IOException {
+        recover(group, slots -> SlotsFile.write(slots, file));
+    }
+
     /** Passes the final state of a group to the sink. Must be called once for each group. */
     void recover(int group, Sink sink) throws IOException {
         StoredGroup copy = chosen.get(group);
@@ -139,12 +154,14 @@ final class RecoveredGroups {
     }
 
     /** The numbers of keys and transactions cover the groups that were {@linkplain #recover recovered} so far. */
-    RecoveryReport report() {
+    @Override
+    public RecoveryReport report() {
         long completeUntil = withoutQuorum.stream()
                 .mapToLong(slot -> newestVersions[SlotGroups.of(slot)])
                 .min()
                 .orElse(0);
         return new RecoveryReport(
+                Form.SHARDED,
                 keys,
                 SlotPosition.timeOf(Arrays.stream(newestVersions).max().orElse(0)),
                 SlotPosition.timeOf(completeUntil),

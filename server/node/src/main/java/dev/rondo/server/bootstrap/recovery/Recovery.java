@@ -6,10 +6,10 @@ import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.raft.RaftFolder;
+import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
-import dev.rondo.server.persistence.snapshot.SlotsFile;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.state.StateDocument;
 import dev.rondo.server.state.StateFile;
@@ -32,7 +32,8 @@ public final class Recovery {
     private static final String LOST_AND_FOUND = "lost+found";
 
     private final List<SurvivingFolder> folders = new ArrayList<>();
-    private final RecoveredGroups groups;
+    private final Form form;
+    private final RecoveredKeys groups;
 
     /**
      * Reads the folders through.
@@ -47,8 +48,10 @@ public final class Recovery {
                 throw new IOException(paths.get(0) + " and " + path + " belong to different clusters");
             }
         }
-        this.groups = new RecoveredGroups(
-                folders.stream().flatMap(each -> each.raft().groups().stream()).toList(), nowMs);
+        this.form = folders.get(0).form();
+        List<StoredGroup> copies =
+                folders.stream().flatMap(each -> each.raft().groups().stream()).toList();
+        this.groups = form == Form.SHARDED ? new RecoveredGroups(copies, nowMs) : new RecoveredDatabases(copies);
     }
 
     /** Before the result is written, the report lacks the keys and the transactions. */
@@ -70,9 +73,7 @@ public final class Recovery {
             state().entries(StateKind.LIBRARY).values().stream()
                     .filter(library -> !library.isDeletion())
                     .forEach(library -> writer.function(library.bytes()));
-            for (int group = 0; group < SlotGroups.GROUPS; group++) {
-                groups.recover(group, slots -> SlotsFile.appendKeys(slots, writer));
-            }
+            groups.appendTo(writer);
             writer.finish();
             Files.move(unfinished, file);
             Folders.force(folder);
@@ -99,11 +100,7 @@ public final class Recovery {
     private void fill(Path folder) throws IOException {
         StateFile.of(state()).write(folder);
         NodeId node = NodeIdFile.create(folder, ClusterVersion.NEWEST);
-        RaftFolder.in(folder, Form.SHARDED)
-                .found(
-                        node,
-                        SlotGroups.GROUPS,
-                        (group, file) -> groups.recover(group, slots -> SlotsFile.write(slots, file)));
+        RaftFolder.in(folder, form).found(node, SlotGroups.count(form), groups::writeCheckpoint);
         Folders.forceParentOf(folder);
     }
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap.recovery;
 
 import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.config.Form;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.List;
  * @param undecided the slots that a transaction had reserved, without a decision to change them
  */
 public record RecoveryReport(
+        Form form,
         long keys,
         long newestWriteMs,
         long completeUntilMs,
@@ -31,6 +33,13 @@ public record RecoveryReport(
     public List<String> findings() {
         List<String> lines = new ArrayList<>();
         unreadable.forEach(file -> lines.add(file + " is damaged or missing, and was not used."));
+        if (form == Form.REPLICATED) {
+            lines.add(
+                    withoutQuorum.isEmpty()
+                            ? "No write is missing that a majority had on disk, unless a folder is an older copy."
+                            : "The writes are missing that only the lost nodes had, acknowledged or not.");
+            return lines;
+        }
         if (newestWriteMs > 0) {
             lines.add("The newest write is from " + Instant.ofEpochMilli(newestWriteMs) + ".");
         }

@@ -20,8 +20,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The data folder of a stopped node of commit mode {@code raft}. It is only read. */
-record SurvivingFolder(Path path, RaftFolder.Contents raft, StateDocument state) {
+/** The data folder of a stopped node with Raft groups. It is only read. */
+record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocument state) {
     /** @throws IOException with a sentence for the user */
     static SurvivingFolder read(Path path) throws IOException {
         if (!Files.isDirectory(path)) {
@@ -30,13 +30,14 @@ record SurvivingFolder(Path path, RaftFolder.Contents raft, StateDocument state)
         if (DataDirectory.isInUse(path)) {
             throw new IOException("a node runs on " + path + "; stop it first");
         }
-        Path raft = RaftFolder.in(path, Form.SHARDED).path();
+        Form form = RaftFolder.in(path, Form.REPLICATED).hasCluster() ? Form.REPLICATED : Form.SHARDED;
+        Path raft = RaftFolder.in(path, form).path();
         if (!Files.isDirectory(raft)) {
             throw new IOException(path + " has no data of commit mode raft" + adviceFor(path));
         }
         NodeIdFile.versionOf(path); // refuses the folder of a newer release
         RaftFolder files = new RaftFolder(raft);
-        return new SurvivingFolder(path, files.read(), stateOf(path, files));
+        return new SurvivingFolder(path, form, files.read(), stateOf(path, files));
     }
 
     private static StateDocument stateOf(Path path, RaftFolder raft) throws IOException {

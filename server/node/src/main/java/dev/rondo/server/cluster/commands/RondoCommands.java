@@ -20,6 +20,7 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.replication.verify.ReplicaDigest;
@@ -111,6 +112,10 @@ public final class RondoCommands {
         return cluster;
     }
 
+    private boolean isSharded() {
+        return config.form() == Form.SHARDED;
+    }
+
     // ---- what there is ----
 
     private void nodes(Call call) {
@@ -119,7 +124,7 @@ public final class RondoCommands {
         ReplyWriter reply = call.reply();
         reply.array(members.size());
         for (Member member : members.values()) {
-            reply.map(9);
+            reply.map(isSharded() ? 9 : 10);
             field(reply, "id", member.id().hex());
             field(reply, "address", member.address(Client.of(call).connection().usesTls()));
             field(reply, "bus-port", member.busPort());
@@ -129,6 +134,9 @@ public final class RondoCommands {
             field(reply, "coordinator", member.id().equals(service().bus().coordinator()) ? 1 : 0);
             field(reply, "primary-slots", table.primarySlots(member.id()).cardinality());
             field(reply, "replica-slots", replicas(table, member));
+            if (!isSharded()) {
+                field(reply, "role", table.ownerIndex(member.id(), 0) == 0 ? "primary" : "replica");
+            }
         }
     }
 
@@ -242,6 +250,10 @@ public final class RondoCommands {
      * </ul>
      */
     private void digest(Call call) {
+        if (!isSharded()) {
+            throw new CommandException(
+                    "ERR A replicated server has no slots. Send RONDO LOCAL and DEBUG DIGEST to each node");
+        }
         if (call.count() > 3) {
             throw CommandException.syntax();
         }
@@ -353,6 +365,9 @@ public final class RondoCommands {
     }
 
     private void rebalance(Call call) {
+        if (!isSharded()) {
+            throw new CommandException("ERR A replicated server has no slots. FAILOVER moves its primary");
+        }
         service().bus().replan();
         call.reply().ok();
     }

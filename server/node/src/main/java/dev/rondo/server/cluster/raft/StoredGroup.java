@@ -67,13 +67,7 @@ public record StoredGroup(int group, MemberId member, StoredState state, Path ch
             FileFormat.RAFT_CHECKPOINT.checkVersion(checkpoint);
             SlotsFile.read(checkpoint, databases, SlotGroups.slots(keyspace, group), nowMs);
         }
-        List<byte[]> commands = new ArrayList<>();
-        for (Entry entry : state.entries()) {
-            if (entry.content() instanceof Entry.Command command) {
-                commands.add(command.bytes());
-            }
-        }
-        for (byte[] change : Records.of(commands)) {
+        for (byte[] change : records()) {
             Slot slot = keyspace.slot(SlotChangeCodec.slotOf(change));
             slot.lock();
             try {
@@ -82,5 +76,16 @@ public record StoredGroup(int group, MemberId member, StoredState state, Path ch
                 slot.unlock();
             }
         }
+    }
+
+    /** All records after the checkpoint, committed or not. */
+    public Iterable<byte[]> records() {
+        List<byte[]> commands = new ArrayList<>();
+        for (Entry entry : state.entries()) {
+            if (entry.content() instanceof Entry.Command command) {
+                commands.add(command.bytes());
+            }
+        }
+        return Records.of(commands);
     }
 }

@@ -158,7 +158,8 @@ public final class SafetyCheck {
         SlotTable table = cluster.table();
         if (raftForecast != null) {
             int minNodes = cluster.version().allows(ClusterVersion.V2) ? 1 : MIN_VOTERS_OF_V1;
-            return new Survey(members, reports, outdated, table, Redundancy.QUORUM, minNodes, lost -> {
+            Redundancy quorum = cluster.bus().table().settings().isUnsharded() ? Redundancy.GROUP : Redundancy.QUORUM;
+            return new Survey(members, reports, outdated, table, quorum, minNodes, lost -> {
                 int slots = raftForecast.applyAsInt(lost); // a voter leaves only for a successor
                 return new WhatIf(slots, 0, slots, 0);
             });

@@ -32,6 +32,7 @@ final class SafetyRules {
     private static final long MB = 1 << 20;
 
     private final Survey survey;
+    private final boolean isGroup;
     private final boolean needsQuorum;
     private final Set<NodeId> dependable = new HashSet<>();
     private final List<ReplicaSet> sets = new ArrayList<>();
@@ -40,7 +41,8 @@ final class SafetyRules {
 
     SafetyRules(Survey survey) {
         this.survey = survey;
-        this.needsQuorum = survey.redundancy() == Redundancy.QUORUM;
+        this.isGroup = survey.redundancy() == Redundancy.GROUP;
+        this.needsQuorum = isGroup || survey.redundancy() == Redundancy.QUORUM;
         survey.reports().forEach((node, report) -> {
             sets.addAll(report.served());
             if (report.isDependable()) {
@@ -105,6 +107,9 @@ final class SafetyRules {
                 return member.address() + " runs an older release, which can't report on its slots.";
             }
         }
+        if (isGroup && !unserved.isEmpty()) {
+            return "The group has no primary that answers.";
+        }
         return unserved.isEmpty()
                 ? null
                 : unserved.cardinality() + " slots have no " + (needsQuorum ? "leader" : "primary") + " that answers.";
@@ -150,6 +155,9 @@ final class SafetyRules {
 
     private @Nullable String harm(String name, Predicate<ReplicaSet> stops) {
         int slots = count(stops);
+        if (isGroup && slots > 0) {
+            return "Without " + name + ", the group would lose its majority.";
+        }
         return slots == 0
                 ? null
                 : "Without " + name + ", " + slots + " slots would lose their "
@@ -175,6 +183,9 @@ final class SafetyRules {
     /** A change that ends by itself. Replicas on a node that is down are not among them. */
     private @Nullable String activity() {
         int syncing = count(set -> set.inSync().size() < set.members() && (!needsQuorum || hasLiveLaggard(set)));
+        if (isGroup) {
+            return syncing == 0 ? null : "A replica is catching up.";
+        }
         return first(
                 syncing == 0 ? null : "Replicas of " + syncing + " slots are catching up.",
                 survey.table().hasMoves() ? "Slots are moving." : null);

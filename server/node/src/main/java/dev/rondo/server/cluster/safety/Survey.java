@@ -35,6 +35,8 @@ record Survey(
         /** One in-sync replica takes over. */
         REPLICA,
         /** A quorum of the voters goes on. */
-        QUORUM
+        QUORUM,
+        /** The same for a replicated server. Its operators know nothing of slots. */
+        GROUP
     }
 }

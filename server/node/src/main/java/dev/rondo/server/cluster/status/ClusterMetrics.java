@@ -13,14 +13,15 @@ import dev.rondo.server.replication.Replication;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The metrics of a cluster node. They come from the same counters as INFO. */
 public final class ClusterMetrics {
     private final ClusterService cluster;
-    private final Keyspace keyspace;
+    private final @Nullable Keyspace keyspace; // null in a replicated server, which has no slots and streams
     private final CommitStats commits;
 
-    public ClusterMetrics(ClusterService cluster, Keyspace keyspace, CommitStats commits) {
+    public ClusterMetrics(ClusterService cluster, @Nullable Keyspace keyspace, CommitStats commits) {
         this.cluster = cluster;
         this.keyspace = keyspace;
         this.commits = commits;
@@ -29,8 +30,11 @@ public final class ClusterMetrics {
     /** Adds all metrics. Never blocks. */
     public void addTo(Metrics metrics) {
         membership(metrics);
-        slots(metrics);
-        replication(metrics);
+        if (keyspace != null) {
+            slots(metrics, SlotCounts.of(keyspace));
+            replication(metrics);
+        }
+        commits(metrics);
         bus(metrics);
     }
 
@@ -56,8 +60,7 @@ public final class ClusterMetrics {
                         SlotCoverage.of(table, reachable).unserved());
     }
 
-    private void slots(Metrics metrics) {
-        SlotCounts slots = SlotCounts.of(keyspace);
+    private void slots(Metrics metrics, SlotCounts slots) {
         SlotAuthority.SyncProgress progress = cluster.authority().syncProgress();
         Replication replication = cluster.replication();
         metrics.gauges("rondo_slots", "Slots of this node by its role", values -> {
@@ -92,8 +95,11 @@ public final class ClusterMetrics {
                 .counter(
                         "rondo_replication_streams_broken",
                         "Times that the stream of changes to another node broke",
-                        replication.brokenStreams())
-                .gauge("rondo_commit_held_batches", "Replies that wait for other nodes", commits.held.sum())
+                        replication.brokenStreams());
+    }
+
+    private void commits(Metrics metrics) {
+        metrics.gauge("rondo_commit_held_batches", "Replies that wait for other nodes", commits.held.sum())
                 .counter(
                         "rondo_commit_refused_requests",
                         "Writes answered with an error because too few nodes have confirmed them",

@@ -45,6 +45,11 @@ public final class KeyspaceFile implements AutoCloseable {
         }
     }
 
+    /** Adds only the keys to another RDB file. */
+    public void appendTo(RdbFileWriter file) throws IOException {
+        snapshot.write(file, true, 0);
+    }
+
     @Override
     public void close() {
         snapshot.drop();

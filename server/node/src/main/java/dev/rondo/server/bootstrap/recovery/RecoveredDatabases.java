@@ -1,0 +1,99 @@
+package dev.rondo.server.bootstrap.recovery;
+
+import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.bootstrap.Commands;
+import dev.rondo.server.cluster.raft.StoredGroup;
+import dev.rondo.server.cluster.raft.replicated.ReplicatedState;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.config.Form;
+import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.types.BuiltIns;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+
+/** Rebuilds all databases of a replicated server in memory, from the newest copy that can be read. */
+final class RecoveredDatabases implements RecoveredKeys {
+    private final CommandTable commands = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
+    private final List<Path> unreadable = new ArrayList<>();
+    private final boolean hasQuorum;
+    private Databases databases = emptyDatabases();
+
+    RecoveredDatabases(List<StoredGroup> all) throws IOException {
+        Deque<StoredGroup> copies =
+                new ArrayDeque<>(all.stream().sorted(StoredGroup.NEWEST_FIRST).toList());
+        while (!copies.isEmpty() && !tryToLoad(copies.getFirst())) {
+            copies.removeFirst();
+        }
+        if (copies.isEmpty()) {
+            throw new IOException(
+                    "no folder has a checkpoint that can be read; name more folders, or restore a backup");
+        }
+        this.hasQuorum = copies.getFirst()
+                .isEveryQuorumMetBy(copies.stream().map(StoredGroup::member).toList());
+    }
+
+    private static Databases emptyDatabases() {
+        return new Databases(StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    }
+
+    private boolean tryToLoad(StoredGroup copy) throws IOException {
+        Path checkpoint = copy.state().snapshot().index() > 0 ? copy.checkpoint() : null;
+        try {
+            if (checkpoint != null) {
+                FileFormat.RAFT_CHECKPOINT.checkVersion(checkpoint);
+            }
+            ReplicatedState.recover(databases, commands, checkpoint, copy.records());
+            return true;
+        } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {
+            throw e; // the file is not damaged
+        } catch (IOException e) {
+            unreadable.add(copy.checkpoint());
+            databases = emptyDatabases();
+            return false;
+        }
+    }
+
+    @Override
+    public void appendTo(RdbFileWriter file) throws IOException {
+        try (KeyspaceFile keys = new KeyspaceFile(databases, () -> {})) {
+            keys.appendTo(file);
+        }
+    }
+
+    @Override
+    public void writeCheckpoint(int group, Path file) throws IOException {
+        try (KeyspaceFile keys = new KeyspaceFile(databases, () -> {})) {
+            keys.write(file, Map.of());
+        }
+    }
+
+    @Override
+    public RecoveryReport report() {
+        long keys =
+                databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum();
+        BitSet none = new BitSet();
+        return new RecoveryReport(
+                Form.REPLICATED,
+                keys,
+                0,
+                0,
+                none,
+                hasQuorum ? none : SlotRanges.all(),
+                List.copyOf(unreadable),
+                0,
+                none);
+    }
+}

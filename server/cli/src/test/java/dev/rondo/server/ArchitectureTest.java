@@ -61,6 +61,7 @@ class ArchitectureTest {
             List.of("persistence", "replication", "console"),
             List.of("dispatch"),
             List.of("backup"),
+            List.of("psync"),
             // Only the assembly knows these, and so the rest knows data types only through their seam.
             List.of(
                     "types",

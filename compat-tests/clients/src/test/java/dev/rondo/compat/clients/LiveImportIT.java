@@ -71,7 +71,7 @@ class LiveImportIT {
 
     @Test
     void aClusterFollowsARunningRedisServer() {
-        try (ServerProcess redis = RedisServers.plain();
+        try (ServerProcess redis = RedisServers.plain("--repl-diskless-sync", "no");
                 RespConnection source = redis.connect();
                 RondoCluster cluster = RondoCluster.shared()) {
             for (SampleValues value : SampleValues.values()) {
@@ -119,7 +119,7 @@ class LiveImportIT {
 
     @Test
     void withoutFollowItEndsWhenEverythingIsCopied() {
-        try (ServerProcess redis = RedisServers.plain();
+        try (ServerProcess redis = RedisServers.plain("--repl-diskless-sync", "no");
                 RespConnection source = redis.connect();
                 RondoCluster cluster = RondoCluster.start(2)) {
             source.command("SET", "a", "1");

@@ -102,7 +102,7 @@ public final class DiskTester {
     }
 
     /** The name and the code of each library, in the order of their names. */
-    private static List<String> libraries(Side side) {
+    static List<String> libraries(Side side) {
         return side.inspect("FUNCTION", "LIST", "WITHCODE").asList().stream()
                 .map(Reply::asList)
                 .map(fields -> fields.get(1).asText() + ": " + fields.get(7).asText())

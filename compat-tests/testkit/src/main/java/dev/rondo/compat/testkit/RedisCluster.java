@@ -19,7 +19,8 @@ public final class RedisCluster implements AutoCloseable {
 
     /** Starts the cluster, and waits until it serves all slots. */
     public static RedisCluster start(int replicasOfEach, String... directives) {
-        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "yes", "--cluster-node-timeout", "5000"));
+        List<String> all = new ArrayList<>(List.of(
+                "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--repl-diskless-sync-delay", "0"));
         all.addAll(List.of(directives));
         RedisCluster cluster = new RedisCluster();
         try {

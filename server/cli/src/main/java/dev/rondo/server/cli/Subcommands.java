@@ -12,7 +12,6 @@ import dev.rondo.server.config.Directive;
 import dev.rondo.server.metrics.Version;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -62,7 +61,7 @@ final class Subcommands {
             case "demo" -> demo(subcommand.hasMatchedOption("--replicated"));
             case "admin" -> Admin.run(subcommand, System.out, System.err);
             case "recover" -> Recover.run(subcommand, System.out, System.err);
-            case "import" -> Import.run(subcommand, keysOf(), System.out, System.err);
+            case "import" -> Import.run(subcommand, dataCommands(), System.out, System.err);
             case "backup" -> BackupCommand.run(subcommand, System.out, System.err);
             case "restore" -> Restore.run(subcommand, System.out, System.err);
             case "export" -> Export.run(subcommand, System.out, System.err);
@@ -71,8 +70,8 @@ final class Subcommands {
     }
 
     /** Returns the keys of any command with data. */
-    private static UnaryOperator<byte[][]> keysOf() {
-        return new CommandTable(Commands.ofData(() -> Long.MAX_VALUE))::keysOf;
+    private static CommandTable dataCommands() {
+        return new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
     }
 
     private static CommandSpec demoSpec() {

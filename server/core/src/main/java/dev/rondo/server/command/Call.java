@@ -138,6 +138,16 @@ public final class Call extends Invocation {
         effectSlot = first;
     }
 
+    /**
+     * Starts a transaction of the server that REPLICAOF has named. It has effects and events like that of a client. But
+     * as in a replay, nothing expires, and no limit refuses it.
+     */
+    public void beginFromSource(Slot first, ReplyWriter discarded, long atMs) {
+        begin(null, databases().get(first.database()), discarded, atMs, false);
+        sentBySource();
+        effectSlot = first;
+    }
+
     /** Starts the next command of this call. */
     @Override
     public void command(CommandSpec newSpec, byte[][] newArguments) {
@@ -174,14 +184,14 @@ public final class Call extends Invocation {
      * replay is never rejected, because the primary has already accepted the write.
      */
     public void requireRoom(long bytes) {
-        if (!isApplying()) {
+        if (!mustObey()) {
             growth.add(bytes);
         }
     }
 
     /** As {@link #requireRoom}, for memory that the command needs only while it runs, and only on this node. */
     public void requireWorkingRoom(long bytes) {
-        if (!isApplying()) {
+        if (!mustObey()) {
             working.add(bytes);
         }
     }
@@ -469,7 +479,7 @@ public final class Call extends Invocation {
     public @Nullable Entry peek(Slot home, byte[] key) {
         byte[] stored = stored(key);
         Entry entry = home.find(stored, hashOf(stored));
-        if (entry == null || isApplying()) {
+        if (entry == null || mustObey()) {
             return entry;
         }
         if (entry.isExpired(expiryTimeMs())) {
@@ -486,7 +496,7 @@ public final class Call extends Invocation {
 
     /** Whether this node makes the changes of {@link #maintenance} in a slot. A replica gets them as effects. */
     public boolean mayMaintain(Slot home) {
-        return home.isPrimary() && !databases().isReplica();
+        return home.isPrimary() && !databases().isReadOnly();
     }
 
     /** Changes that no client has requested, such as expiry. */

@@ -30,6 +30,7 @@ public abstract sealed class Invocation permits Call {
     private long expiryTimeMs;
     private long micros; // 0 until first used
     private boolean applying;
+    private boolean isFromSource;
     private @Nullable CommandGroup group; // the script or transaction that the commands belong to
     private @Nullable KeyReadRule anyKey;
 
@@ -69,7 +70,13 @@ public abstract sealed class Invocation permits Call {
         expiryTimeMs = isReplay ? newNowMs : databases.expiryTimeMs(newNowMs);
         micros = 0;
         applying = isReplay;
+        isFromSource = false;
         group = null;
+    }
+
+    void sentBySource() {
+        isFromSource = true;
+        expiryTimeMs = nowMs;
     }
 
     /** Declares that the next commands belong to a script, or to a transaction with scripts. */
@@ -119,7 +126,7 @@ public abstract sealed class Invocation permits Call {
         if (number < 0 || number >= (applying ? databases.capacity() : databases.count())) {
             throw new CommandException("ERR DB index is out of range");
         }
-        if (!applying && !databases.isSelectable(number)) {
+        if (!mustObey() && !databases.isSelectable(number)) {
             throw new CommandException("ERR This cluster has only database 0 until 'rondo admin upgrade finish'");
         }
         return number;
@@ -214,7 +221,7 @@ public abstract sealed class Invocation permits Call {
      * decides what expires.
      */
     public long fieldTimeMs() {
-        return applying ? Long.MIN_VALUE : expiryTimeMs;
+        return mustObey() ? Long.MIN_VALUE : expiryTimeMs;
     }
 
     /**
@@ -236,6 +243,11 @@ public abstract sealed class Invocation permits Call {
     /** Whether effects of a primary are being replayed. */
     public boolean isApplying() {
         return applying;
+    }
+
+    /** Whether another server has already run the command: in a replay, or as the source of REPLICAOF. */
+    public boolean mustObey() {
+        return applying || isFromSource;
     }
 
     /** Whether the node is part of a cluster. */
@@ -277,7 +289,7 @@ public abstract sealed class Invocation permits Call {
 
     /** Whether the command belongs to a transaction or a script. */
     boolean isInGroup() {
-        return group != null || caller != null && caller.isInTransaction();
+        return isFromSource || group != null || caller != null && caller.isInTransaction();
     }
 
     /** Whether the command may block its client. False without a client, in a transaction and in a script. */

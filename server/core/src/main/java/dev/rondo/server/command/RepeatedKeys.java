@@ -21,7 +21,7 @@ public final class RepeatedKeys {
 
     /** Refuses the request if its keys {@code arguments[from..to)} repeat too much. A replay is never refused. */
     public static void check(Call call, int from, int to) {
-        if (to - from <= FREE_TIMES || call.isApplying()) {
+        if (to - from <= FREE_TIMES || call.mustObey()) {
             return;
         }
         Map<Key, Integer> times = new HashMap<>();

@@ -228,6 +228,6 @@ public final class Evictor {
     }
 
     private boolean isFree(Slot slot) {
-        return slot.isPrimary() && !slot.isOccupied() && !databases.isReplica();
+        return slot.isPrimary() && !slot.isOccupied() && !databases.isReadOnly();
     }
 }

@@ -111,6 +111,21 @@ public final class Databases {
         source = newSource;
     }
 
+    /** Whether the keys follow a Redis server. */
+    public boolean isFollowing() {
+        return !source.isEmpty();
+    }
+
+    /** Whether the keys are only a part of those of the source. */
+    public boolean isInFullSync() {
+        return source.startsWith("LOADING ");
+    }
+
+    /** Whether all changes come from another server. Then clients can't write, and no key expires or is evicted. */
+    public boolean isReadOnly() {
+        return isReplica() || isFollowing();
+    }
+
     /** The types that keys can have. */
     public DataTypes types() {
         return types;

@@ -47,7 +47,7 @@ public final class DumpPayload {
     }
 
     /** Returns the RDB version in the footer. */
-    static int versionOf(byte[] payload) {
+    public static int versionOf(byte[] payload) {
         return (int) littleEndian(payload, payload.length - FOOTER_BYTES, VERSION_BYTES);
     }
 

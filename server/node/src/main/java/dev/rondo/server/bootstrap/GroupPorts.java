@@ -11,6 +11,7 @@ import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.psync.PrimaryRole;
 import dev.rondo.server.relay.GroupRole;
 import dev.rondo.server.relay.PrimaryRouter;
 import dev.rondo.server.relay.sentinel.Sentinel;
@@ -27,13 +28,13 @@ final class GroupPorts {
     private final PrimaryRouter router;
     private final GroupRole role;
 
-    GroupPorts(Group group, Transport transport, Config config, Housekeeping housekeeping) {
+    GroupPorts(Group group, Transport transport, Config config, Housekeeping housekeeping, PrimaryRole primaryRole) {
         this.group = group;
         this.transport = transport;
         this.config = config;
         this.housekeeping = housekeeping;
         this.router = new PrimaryRouter(group, transport, config, housekeeping);
-        this.role = new GroupRole(group, router);
+        this.role = new GroupRole(group, router, primaryRole);
     }
 
     /** See {@link GroupRole#adapt}. */

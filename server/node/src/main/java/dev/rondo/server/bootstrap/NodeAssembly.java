@@ -80,8 +80,12 @@ import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.ListenerSettings;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.psync.Following;
+import dev.rondo.server.psync.PrimaryRole;
+import dev.rondo.server.psync.ReplicaFeed;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.Replication;
@@ -138,6 +142,9 @@ final class NodeAssembly {
     private final Storage storage;
     private final SnapshotSessions snapshotSessions;
     private final BackupSchedule backups;
+    private final ReplicaFeed feed;
+    private final Following following;
+    private final PrimaryRole primaryRole;
     private final Listener listener;
     private final NodeInfo nodeInfo;
     private final LiveConfig liveConfig;
@@ -173,14 +180,13 @@ final class NodeAssembly {
             heap.tick(); // the first report and the first syncs need the limit
         }
         this.replayer = new Replayer(databases, () -> node().commands(), stats);
+        this.feed = new ReplicaFeed(config, databases, this::primaryTerm, this::replicationId);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(), this::holdBack);
         this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.scripts = new ScriptLanes(this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.group = raft == null ? null : raft.group();
-        this.groupPorts = cluster == null || group == null
-                ? null
-                : new GroupPorts(group, cluster.transport(), config, housekeeping);
+
         this.gracefulLeave =
                 cluster == null ? null : new GracefulLeave(cluster, databases.get(0), hooks.redirectTime());
         this.safety = cluster == null ? null : newSafetyCheck(cluster);
@@ -191,6 +197,11 @@ final class NodeAssembly {
         Info info = new Info();
         ConfiguredTls tls = new ConfiguredTls();
         NodeParts parts = nodeParts(info, network, tls);
+        this.following = new Following(parts, new FollowingHost(), feed, directory.path());
+        this.primaryRole = new PrimaryRole(following, feed);
+        this.groupPorts = cluster == null || group == null
+                ? null
+                : new GroupPorts(group, cluster.transport(), config, housekeeping, primaryRole);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
         BackupTopology topology = cluster == null ? null : new BackupTopology(cluster, raft);
         this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(), topology);
@@ -200,7 +211,7 @@ final class NodeAssembly {
         rollback.add(listener, Listener::close);
         tls.apply(config, listener);
         this.nodeInfo = new NodeInfo(this::node, config, network, broker, watchdog, listener::port);
-        nodeInfo.addTo(info);
+        nodeInfo.addTo(info, text -> primaryRole.writeInfo(text, 0, List.of(), false));
         if (cluster != null) {
             connect(cluster, info);
         }
@@ -230,11 +241,16 @@ final class NodeAssembly {
                 housekeeping,
                 slowReplies,
                 backups,
+                following,
                 heap,
                 watchdog);
         config.whenChanged(() -> MemoryStats.measure(node())); // compares a new limit with the present use
         listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
                 && users.defaultAccount().user().needsNoPassword());
+        if (!isSharded()) {
+            housekeeping.every(Following.TICK_MS, following::tick);
+            housekeeping.every(Following.TICK_MS, feed::tick);
+        }
         assembled.complete(null);
     }
 
@@ -402,6 +418,32 @@ final class NodeAssembly {
         }
     }
 
+    /** The term in which this node is the primary of its group; 0 if it is not. A single server has only one term. */
+    private long primaryTerm() {
+        return raft != null && raft.data() instanceof ReplicatedData data ? data.term() : 1;
+    }
+
+    private String replicationId() {
+        return group == null ? nodeInfo.runId() : group.self().id().hex();
+    }
+
+    private final class FollowingHost implements Following.Host {
+        @Override
+        public long term() {
+            return storage.isLoading() ? 0 : primaryTerm();
+        }
+
+        @Override
+        public int port() {
+            return listener.port();
+        }
+
+        @Override
+        public @Nullable ClientTls tls() throws IOException {
+            return ConfiguredTls.readForReplication(config);
+        }
+    }
+
     private IdleDetector newIdleDetector() {
         return new IdleDetector(
                 () -> node().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
@@ -467,7 +509,7 @@ final class NodeAssembly {
         List<CommandFamily> families = BuiltIns.families(hooks.types(), () -> config.get(Config.MAX_BULK_BYTES));
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
         commands.addAll(Commands.ofNode(parts, families));
-        commands.addAll(new ReplicaOfCommands(snapshotSessions).commands());
+        commands.addAll(new ReplicaOfCommands(snapshotSessions, following, feed).commands());
         List<CommandSpec> ofRondo = new ArrayList<>(gateway == null ? List.of() : gateway.subcommands());
         ofRondo.add(snapshotSessions.subcommand());
         SafetyCommands ofSafety = cluster == null || safety == null ? null : new SafetyCommands(cluster, safety);
@@ -482,6 +524,8 @@ final class NodeAssembly {
         commands.addAll(ofReplication.commands(config.get(Config.COMMIT_MODE)));
         if (groupPorts != null) {
             commands.replaceAll(groupPorts::adapt);
+        } else if (!isSharded()) {
+            commands.replaceAll(primaryRole::adapt);
         }
         return commands;
     }
@@ -538,6 +582,7 @@ final class NodeAssembly {
     /** Appends a change of a function library to the log, in a cluster with its version. */
     private void logLibrary(LibraryAnnouncement news, long version) {
         storage.aof().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code());
+        feed.append(news);
     }
 
     /** The positions of a cluster node's slots, for its files. */
@@ -570,7 +615,7 @@ final class NodeAssembly {
     private CommitMode commitMode() {
         CommitRules rules = new ConfiguredCommits(config);
         if (cluster == null) {
-            return storage.commits(rules);
+            return storage.commits(rules, feed::append);
         }
         if (raft != null) {
             return raft.commitMode();
@@ -614,11 +659,13 @@ final class NodeAssembly {
 
     private GroupData groupData(GroupParts parts) {
         if (!isSharded()) {
-            return new ReplicatedData(
+            ReplicatedData data = new ReplicatedData(
                     parts,
                     new ReplicatedData.Commands(() -> node().commands(), stats, scripts, pauseGate, watchdog),
                     new ConfiguredCommits(config),
                     ReplicatedData.optionsFor(config.get(Config.COMMIT_MODE)));
+            data.observe(feed::append);
+            return data;
         }
         return new ShardedData(
                 parts,
@@ -665,10 +712,11 @@ final class NodeAssembly {
         node().observers().load().left(slot);
     }
 
-    /** Passes messages that clients publish on this node to the other nodes. */
+    /** Passes messages that clients publish on this node to the other nodes, and to Redis replicas. */
     private final class ClusterRelay implements Relay {
         @Override
         public void publish(byte[] channel, byte[] message) {
+            feed.append("PUBLISH", channel, message);
             if (cluster != null) {
                 cluster.replication().publish(channel, message);
             }
@@ -676,6 +724,7 @@ final class NodeAssembly {
 
         @Override
         public void publishShard(int slot, byte[] channel, byte[] message) {
+            feed.append("SPUBLISH", channel, message);
             if (cluster != null) {
                 cluster.publishToShard(slot, channel, message);
             }

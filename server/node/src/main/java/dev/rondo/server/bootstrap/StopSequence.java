@@ -19,6 +19,7 @@ import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.psync.Following;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
@@ -58,6 +59,7 @@ final class StopSequence {
     private final Housekeeping housekeeping;
     private final SlowReplyExecutor slowReplies;
     private final BackupSchedule backups;
+    private final Following following;
     private final HeapMeter heap;
     private final HeapWatch heapWatch;
     private final Watchdog watchdog;
@@ -81,6 +83,7 @@ final class StopSequence {
             Housekeeping housekeeping,
             SlowReplyExecutor slowReplies,
             BackupSchedule backups,
+            Following following,
             HeapMeter heap,
             Watchdog watchdog) {
         this.config = config;
@@ -97,6 +100,7 @@ final class StopSequence {
         this.housekeeping = housekeeping;
         this.slowReplies = slowReplies;
         this.backups = backups;
+        this.following = following;
         this.heap = heap;
         this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
@@ -260,6 +264,7 @@ final class StopSequence {
             end(console::close);
         }
         end(listener::close); // no client gets an answer from here on
+        end(following::close);
         end(slowReplies::close);
         if (state != null) {
             end(state::close);

@@ -88,6 +88,7 @@ public final class Client implements Caller, Receiver {
     private long lacksAllowanceSinceNs;
     private volatile @Nullable ClientCache cache;
     private volatile @Nullable Runnable endMonitoring; // null unless the client monitors
+    private volatile boolean isReplica;
 
     public Client(long id, Connection connection, long connectedAtMs, Account account, boolean authenticated) {
         this.id = id;
@@ -306,6 +307,15 @@ public final class Client implements Caller, Receiver {
 
     public boolean isSubscribed() {
         return channels + patterns + shardChannels > 0;
+    }
+
+    /** Whether the client is a redis-server that replicates from this server (PSYNC). */
+    public boolean isReplica() {
+        return isReplica;
+    }
+
+    public void becomesReplica() {
+        isReplica = true;
     }
 
     /** Whether the client receives all commands (MONITOR). */

@@ -108,6 +108,11 @@ public final class Config {
     public static final Directive<Integer> TCP_BACKLOG = add(atStart("tcp-backlog", 511, integer(0, MOST)));
     /** Idle seconds before TCP probes a client; 0 = never. */
     public static final Directive<Integer> TCP_KEEPALIVE = add(live("tcp-keepalive", 300, integer(0, MOST)));
+    /** Seconds of silence that end the link to the source of REPLICAOF, or to a Redis replica. */
+    public static final Directive<Integer> REPL_TIMEOUT = add(live("repl-timeout", 60, integer(1, Integer.MAX_VALUE)));
+    /** Seconds between two pings to a Redis replica. */
+    public static final Directive<Integer> REPL_PING_PERIOD = add(
+            live("repl-ping-replica-period", 10, integer(1, Integer.MAX_VALUE)).alias("repl-ping-slave-period"));
     /** Idle seconds before a client is disconnected; 0 = never. */
     public static final Directive<Integer> TIMEOUT = add(live("timeout", 0, integer(0, MOST)));
     /** Maximum number of connections. */
@@ -171,6 +176,8 @@ public final class Config {
             add(tls("tls-session-cache-timeout", 300, integer(0, MOST)));
     /** Whether MIGRATE and the console use TLS at ports for clients. A cluster then needs {@code cluster-secret}. */
     public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
+    /** Whether REPLICAOF connects with TLS. */
+    public static final Directive<Boolean> TLS_REPLICATION = add(live("tls-replication", false, yesNo()));
     /** The certificate for outgoing connections; empty = {@code tls-cert-file}. */
     public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", string()));
 
@@ -187,6 +194,12 @@ public final class Config {
             add(live("requirepass", "", string()).with(Trait.SECRET));
     /** A file that contains only {@code requirepass}. */
     public static final Directive<String> REQUIRE_PASS_FILE = add(atStart("requirepass-file", "", string()));
+    /** The user with which REPLICAOF logs in; empty = the default user. */
+    public static final Directive<String> MASTER_USER =
+            add(live("masteruser", "", string()).with(Trait.SECRET));
+    /** The password with which REPLICAOF logs in. */
+    public static final Directive<String> MASTER_AUTH =
+            add(live("masterauth", "", string()).with(Trait.SECRET));
     /** The file of users, relative to {@code dir}. */
     public static final Directive<String> ACL_FILE = add(atStart("aclfile", "", string()));
     /** The channels of new users: {@code allchannels} or {@code resetchannels}. */

@@ -30,10 +30,8 @@ import java.util.List;
 final class StockDirectives {
     private static final int MOST = Integer.MAX_VALUE;
 
-    private static final String BUS_IS_ENCRYPTED =
-            "the bus has its own encryption; leave it out, and see cluster-secret";
     private static final String OWN_CLUSTER =
-            "a Rondo cluster copies and balances by itself; leave it out, and name other nodes with join";
+            "leave it out; name other nodes with join, or follow a Redis with the command REPLICAOF";
     private static final String ALWAYS_ORDERLY =
             "a node that is told to stop always hands over its slots first; leave it out, and see leave-timeout";
 
@@ -149,8 +147,6 @@ final class StockDirectives {
                 fixed("replicaof", "", words(words -> words.length == 2, "wrong number of arguments"), OWN_CLUSTER)
                         .alias("slaveof")
                         .with(Trait.IMMUTABLE),
-                withoutEffect("masteruser", "", string()).with(Trait.SECRET),
-                withoutEffect("masterauth", "", string()).with(Trait.SECRET),
                 fixed(
                                 "replica-read-only",
                                 true,
@@ -167,8 +163,6 @@ final class StockDirectives {
                 withoutEffect("replica-ignore-disk-write-errors", false, yesNo()),
                 withoutEffect("min-replicas-max-lag", 10, integer(0, MOST)).alias("min-slaves-max-lag"),
                 withoutEffect("propagation-error-behavior", "ignore", choice("ignore", "panic", "panic-on-replicas")),
-                withoutEffect("repl-timeout", 60, integer(1, MOST)),
-                withoutEffect("repl-ping-replica-period", 10, integer(1, MOST)).alias("repl-ping-slave-period"),
                 withoutEffect("repl-backlog-size", 1L << 20, bytes(1, Long.MAX_VALUE)),
                 withoutEffect("repl-backlog-ttl", 3600L, count(0)),
                 withoutEffect("repl-disable-tcp-nodelay", false, yesNo()),
@@ -215,8 +209,6 @@ final class StockDirectives {
 
     /** The directives for TLS that Rondo does not follow. */
     private static List<Directive<?>> tls() {
-        return List.of(
-                fixed("tls-replication", false, yesNo(), BUS_IS_ENCRYPTED),
-                withoutEffect("tls-dh-params-file", "", string()));
+        return List.of(withoutEffect("tls-dh-params-file", "", string()));
     }
 }

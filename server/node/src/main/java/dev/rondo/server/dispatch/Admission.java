@@ -138,14 +138,14 @@ final class Admission {
 
     /** Whether a waiting client may take what a key of the locked slot has for it. */
     boolean mayTake(Client client, CommandSpec spec, Slot slot) {
-        return databases.isReplica()
+        return databases.isReadOnly()
                 ? !spec.is(Flag.WRITE) && !storage.isLoading()
                 : slot.isPrimary() || mayWait(client, spec, slot);
     }
 
     /** Whether a request must get the error READONLY. A sharded cluster redirects a write with keys instead. */
     boolean isWriteToReplica(Client client, CommandSpec spec) {
-        if (databases.isReplica()) {
+        if (databases.isReadOnly()) {
             return spec.is(Flag.WRITE)
                     || execution.isExec(spec)
                             && client.transaction().queue().stream()
@@ -178,6 +178,9 @@ final class Admission {
 
     /** The error for a request while the node loads its keys, or can't save them; null if the request may run. */
     @Nullable String refusalOfStorage(Client client, CommandSpec spec, byte[][] arguments) {
+        if (databases.isInFullSync() && (spec.hasKeys() || spec.isWholeKeyspace() || execution.isExec(spec))) {
+            return Errors.LOADING;
+        }
         if (storage.isHealthy()) {
             return null;
         }
@@ -314,7 +317,8 @@ final class Admission {
     /** Checks that this node serves the slot, and can accept what the request writes. */
     private Verdict admitOwned(
             Client client, CommandSpec spec, SlotUse use, Slot slot, byte[][] arguments, ReplyWriter reply) {
-        if (databases.isReplica() && (storage.isLoading() || isWriteToReplica(client, spec))) { // since the first gates
+        if (databases.isReadOnly()
+                && (storage.isLoading() || isWriteToReplica(client, spec))) { // since the first gates
             return reject(client, spec, reply, storage.isLoading() ? Errors.LOADING : Errors.READ_ONLY_REPLICA);
         }
         boolean isPrimary = slot.isPrimary() && !seesOnlyReplicas(client);

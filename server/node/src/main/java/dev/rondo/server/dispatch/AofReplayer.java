@@ -95,7 +95,7 @@ public final class AofReplayer implements Storage.Replay {
             throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed");
         }
         locks.clear();
-        TransactionRunner.addSlots(locks, databases, keyspace, keys, spec, arguments);
+        CommandSlots.add(locks, databases, keyspace, keys, spec, arguments);
         locks.lock();
         try {
             reply.reset();

@@ -126,6 +126,15 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         return (Dispatcher) client.home();
     }
 
+    /** Ends BLPOP and its like with an error, because the server has become a replica. Any thread may call it. */
+    public static void unblockWriters(Node node) {
+        for (Client client : node.clients().all()) {
+            if (client.blocked() instanceof BlockedClient blocked) {
+                blocked.home().refuseWrite(blocked);
+            }
+        }
+    }
+
     private void countError(String error) {
         execution.countError(error);
     }

@@ -99,6 +99,16 @@ final class KeyWaits {
         return withError ? end(blocked, late -> late.error(Blocked.UNBLOCKED)) : giveUp(blocked);
     }
 
+    /** Ends a wait that would write, because the server has become a replica. Thread-safe. */
+    void refuseWrite(BlockedClient blocked) {
+        if (blocked.spec().is(Flag.WRITE)) {
+            end(
+                    blocked,
+                    late -> late.error(
+                            "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"));
+        }
+    }
+
     private boolean giveUp(BlockedClient blocked) {
         return end(blocked, late -> {
             String refusal = look(blocked);

@@ -60,7 +60,7 @@ public record Node(
      */
     boolean mayRemoveKeys() {
         return pauseGate.isOpen()
-                && !databases.isReplica()
+                && !databases.isReadOnly()
                 && !ownership.lease().isOver(System.nanoTime(), clock.nowMs());
     }
 

@@ -18,11 +18,16 @@ public final class OutputPolicy {
      * or MONITOR, and when the directive changes.
      */
     public void apply(Client client) {
-        OutputLimits.Limit limit = config.get(Config.OUTPUT_LIMITS)
-                .of(
-                        client.isSubscribed() || client.isMonitor()
-                                ? OutputLimits.ClientClass.PUBSUB
-                                : OutputLimits.ClientClass.NORMAL);
+        OutputLimits.Limit limit = config.get(Config.OUTPUT_LIMITS).of(classOf(client));
         client.connection().outputLimit(new OutputLimit(limit.hardBytes(), limit.softBytes(), limit.softSeconds()));
+    }
+
+    private static OutputLimits.ClientClass classOf(Client client) {
+        if (client.isReplica()) {
+            return OutputLimits.ClientClass.REPLICA;
+        }
+        return client.isSubscribed() || client.isMonitor()
+                ? OutputLimits.ClientClass.PUBSUB
+                : OutputLimits.ClientClass.NORMAL;
     }
 }

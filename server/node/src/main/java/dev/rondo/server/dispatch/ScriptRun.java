@@ -376,7 +376,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (role == GroupRole.LOADING) {
             return "-" + Errors.LOADING;
         }
-        if (role == GroupRole.REPLICA && spec.is(Flag.WRITE)) {
+        if ((role == GroupRole.REPLICA || runner.isFollowing()) && spec.is(Flag.WRITE)) {
             return "-" + Errors.READ_ONLY_REPLICA;
         }
         if (spec.is(Flag.WRITE) && !beginWrite()) {

@@ -570,6 +570,10 @@ public final class ScriptRunner {
         return node.access().refusalInScript(Client.of(call), spec, command, execution.nowMs());
     }
 
+    boolean isFollowing() {
+        return databases.isFollowing();
+    }
+
     GroupRole groupRole() {
         return databases.groupRole();
     }

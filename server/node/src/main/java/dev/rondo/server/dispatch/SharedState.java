@@ -6,6 +6,7 @@ import dev.rondo.server.scripting.ScriptException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Passes a client's changes of users, settings, functions and scripts on to the cluster. The client's reply then {@link
@@ -38,6 +39,11 @@ public interface SharedState {
 
     /** Must be called on the thread that has changed the libraries. */
     default void librariesChanged(Client client) {}
+
+    /** The same without a client. The result is empty when the other nodes have confirmed, and otherwise an error. */
+    default CompletableFuture<String> publishLibraries() {
+        return CompletableFuture.completedFuture("");
+    }
 
     /** Checks that a script is not too large. */
     default void checkScript(byte[] body) {}

@@ -318,18 +318,7 @@ final class TransactionRunner {
         if (cluster) {
             to.add(keyspace, keys, null);
         } else {
-            addSlots(to, databases, keyspace, keys, spec, arguments);
-        }
-    }
-
-    /** As the other method, on a server without a cluster. */
-    static void addSlots(
-            SlotLocks to, Databases databases, Keyspace keyspace, byte[][] keys, CommandSpec spec, byte[][] arguments) {
-        if (spec.readsUnnamedKeys(arguments)) {
-            to.addAll(keyspace);
-        } else {
-            int other = spec.hasOtherDatabase() ? spec.otherDatabase(arguments) : -1;
-            to.add(keyspace, keys, other >= 0 && other < databases.count() ? databases.get(other) : null);
+            CommandSlots.add(to, databases, keyspace, keys, spec, arguments);
         }
     }
 

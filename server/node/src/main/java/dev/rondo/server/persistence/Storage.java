@@ -1,7 +1,9 @@
 package dev.rondo.server.persistence;
 
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
@@ -151,9 +153,13 @@ public final class Storage {
         return aof;
     }
 
-    /** The commit mode of a server without a cluster. */
-    public CommitMode commits(CommitRules rules) {
-        return commits(CommitMode.async((effects, nowMs) -> aof.append(effects), slot -> 0, rules));
+    /** The commit mode of a server without a cluster. The observer gets the same effects as the AOF. */
+    public CommitMode commits(CommitRules rules, Consumer<Effects> observer) {
+        CommitPath path = (effects, nowMs) -> {
+            aof.append(effects);
+            observer.accept(effects);
+        };
+        return commits(CommitMode.async(path, slot -> 0, rules));
     }
 
     /** The commit mode of a cluster node. All changes must also go to {@link #aofJournal}. */

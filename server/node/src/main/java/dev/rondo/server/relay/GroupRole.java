@@ -10,6 +10,8 @@ import dev.rondo.server.group.Group;
 import dev.rondo.server.group.GroupMember;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.psync.PrimaryRole;
+import dev.rondo.server.psync.ReplicaStatus;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.Optional;
@@ -33,8 +35,10 @@ public final class GroupRole {
 
     private final Group group;
     private final PrimaryRouter router;
+    private final PrimaryRole primaryRole;
 
-    public GroupRole(Group group, PrimaryRouter router) {
+    public GroupRole(Group group, PrimaryRouter router, PrimaryRole primaryRole) {
+        this.primaryRole = primaryRole;
         this.group = group;
         this.router = router;
     }
@@ -70,18 +74,7 @@ public final class GroupRole {
             reply.integer(offset());
             return;
         }
-        List<GroupMember> replicas =
-                replicas().stream().filter(GroupMember::isInSync).toList();
-        reply.array(3);
-        reply.bulk("master");
-        reply.integer(offset());
-        reply.array(replicas.size());
-        for (GroupMember replica : replicas) {
-            reply.array(3);
-            reply.bulk(replica.member().host());
-            reply.bulkLong(readPort(replica.member()));
-            reply.bulkLong(replica.offset());
-        }
+        primaryRole.writeRole(reply, offset(), replicas());
     }
 
     /** As in Redis, OK means that the switch has begun. */
@@ -122,31 +115,14 @@ public final class GroupRole {
     public void describe(InfoText text, boolean isAtReplicaPort) {
         Member primary = group.primary();
         if (group.isPrimary() && !isAtReplicaPort) {
-            describePrimary(text);
+            primaryRole.writeInfo(text, offset(), replicas(), router.isSwitching());
         } else {
             describeReplica(text, primary);
-        }
-        text.field("master_failover_state", router.isSwitching() ? "failover-in-progress" : "no-failover")
-                .field(
-                        "master_replid",
-                        (primary == null ? group.self() : primary).id().hex())
-                .field("master_repl_offset", offset())
-                .field("second_repl_offset", -1)
-                .field("repl_backlog_active", 0)
-                .field("repl_backlog_size", 0)
-                .field("repl_backlog_first_byte_offset", 0)
-                .field("repl_backlog_histlen", 0);
-    }
-
-    private void describePrimary(InfoText text) {
-        List<GroupMember> replicas = replicas();
-        text.field("role", "master").field("connected_slaves", replicas.size());
-        for (int i = 0; i < replicas.size(); i++) {
-            GroupMember replica = replicas.get(i);
-            text.field(
-                    "slave" + i,
-                    "ip=" + replica.member().host() + ",port=" + readPort(replica.member()) + ",state="
-                            + (replica.isInSync() ? "online" : "send_bulk") + ",offset=" + replica.offset() + ",lag=0");
+            PrimaryRole.writeStream(
+                    text,
+                    router.isSwitching(),
+                    (primary == null ? group.self() : primary).id().hex(),
+                    offset());
         }
     }
 
@@ -183,9 +159,11 @@ public final class GroupRole {
         return own().map(GroupMember::offset).orElse(0L);
     }
 
-    private List<GroupMember> replicas() {
+    private List<ReplicaStatus> replicas() {
         return group.members().stream()
                 .filter(each -> each.isUp() && !isSelf(each))
+                .map(each -> new ReplicaStatus(
+                        each.member().host(), readPort(each.member()), each.isInSync(), each.offset(), 0))
                 .toList();
     }
 }

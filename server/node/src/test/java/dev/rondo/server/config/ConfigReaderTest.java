@@ -108,7 +108,7 @@ class ConfigReaderTest {
     @Test
     void everythingThatIsRefusedIsToldAtOnce() throws IOException {
         Path file = file(
-                "slaveof b 2", "port 7001", "replicaof a 1", "unixsocket /x", "tls-replication yes", "maxmemory lots");
+                "slaveof b 2", "port 7001", "replicaof a 1", "unixsocket /x", "syslog-enabled yes", "maxmemory lots");
         String message = assertThrows(ConfigException.class, () -> new ConfigReader(new Config())
                         .file(file)
                         .option("hz", "often")

@@ -44,9 +44,9 @@ class DirectiveTest {
 
     @Test
     void whatWouldPromiseTooMuchIsRefusedWithTheReason() throws ConfigException {
-        Config config = new Config().set("tls-replication", "no");
+        Config config = new Config().set("syslog-enabled", "no");
         for (List<String> wrong : List.of(
-                List.of("tls-replication", "yes"),
+                List.of("syslog-enabled", "yes"),
                 List.of("replicaof", "10.0.0.1 6379"),
                 List.of("unixsocket", "/run/redis.sock"))) {
             String reason = assertThrows(ConfigException.class, () -> config.set(wrong.get(0), wrong.get(1)))

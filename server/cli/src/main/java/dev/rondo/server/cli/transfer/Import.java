@@ -1,6 +1,7 @@
 package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.cli.support.GracefulExit;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.types.BuiltIns;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.UnaryOperator;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -62,9 +62,9 @@ public final class Import {
     /**
      * Runs the import. Returns the exit code.
      *
-     * @param keysOf returns the keys of a command
+     * @param commands the commands on keys
      */
-    public static int run(ParseResult options, UnaryOperator<byte[][]> keysOf, PrintStream out, PrintStream err)
+    public static int run(ParseResult options, CommandTable commands, PrintStream out, PrintStream err)
             throws InterruptedException {
         Path path = options.matchedPositionalValue(0, null);
         if ((path == null) != options.hasMatchedOption("--from")) {
@@ -76,7 +76,7 @@ public final class Import {
         try {
             Remote target = TARGET.read(options);
             if (path == null) {
-                copyLive(SOURCE.read(options), target, options.hasMatchedOption("--follow"), keysOf, end, out);
+                copyLive(SOURCE.read(options), target, options.hasMatchedOption("--follow"), commands, end, out);
             } else if (Files.isDirectory(path)) {
                 try (AofConverter server = new AofConverter(path)) {
                     copy(server.snapshot(), target, options.hasMatchedOption("--replace"), out);
@@ -98,10 +98,11 @@ public final class Import {
     }
 
     private static void copyLive(
-            Remote from, Remote to, boolean follows, UnaryOperator<byte[][]> keysOf, GracefulExit end, PrintStream out)
+            Remote from, Remote to, boolean follows, CommandTable commands, GracefulExit end, PrintStream out)
             throws IOException, RdbFormatException, InterruptedException {
         try (KeyCopier copier = new KeyCopier(to, true);
-                LiveImport source = new LiveImport(from, copier, keysOf)) {
+                StreamImport stream = new StreamImport(from, to, copier, commands);
+                LiveImport source = new LiveImport(from, copier, stream)) {
             try {
                 source.copyAll(out);
                 source.catchUp();
@@ -112,14 +113,25 @@ public final class Import {
                     source.followUntil(end::isAsked);
                     source.compare(out);
                 }
+                HeldExpiries.release(to, commands);
             } catch (IOException | JedisException e) {
                 throw new IOException(
-                        Remote.reason(e)
+                        Remote.reason(e) + releaseAfterFailure(to, commands)
                                 + "\nEmpty the target before you start again: keys that the source deletes until"
                                 + " then would stay there.",
                         e);
             }
             print(copier, out);
+        }
+    }
+
+    /** If the source is gone for good, the target has the only copy. Returns what the user must know. */
+    private static String releaseAfterFailure(Remote target, CommandTable commands) {
+        try {
+            HeldExpiries.release(target, commands);
+            return "";
+        } catch (IOException | JedisException e) {
+            return "\nThe imported keys don't expire: " + Remote.reason(e);
         }
     }
 

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.AbstractPipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.UnifiedJedis;
@@ -31,8 +30,8 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     private static final int MAX_ATTEMPTS = 10;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** A key that was sent; without a payload if it was removed. */
-    private record Sent(byte[] key, long expireAtMs, byte @Nullable [] payload, Response<?> reply) {}
+    /** A key that was sent. */
+    private record Sent(byte[] key, long expireAtMs, byte[] payload, Response<?> reply) {}
 
     private final long startNs = System.nanoTime();
     private final Remote target;
@@ -136,8 +135,8 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         send(new Sent(key, atMs, payload, pipeline.restore(key, atMs, payload, parameters())));
     }
 
-    void remove(byte[] key) {
-        send(new Sent(key, 0, null, pipeline.del(key)));
+    void deleteLibrary(byte[] name) {
+        client.functionDelete(name);
     }
 
     /** Returns those keys that the present database of the target does not have. */
@@ -165,7 +164,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
 
     private void send(Sent sent) {
         batch.add(sent);
-        batchBytes += sent.payload == null ? 0 : sent.payload.length;
+        batchBytes += sent.payload.length;
         if (batch.size() == MAX_BATCH_KEYS || batchBytes >= MAX_BATCH_BYTES) {
             finish();
         }
@@ -203,7 +202,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
                 requireUnconfirmed(e);
                 sendAgain(sent);
             }
-            keys += sent.payload == null ? 0 : 1;
+            keys++;
         } catch (JedisDataException e) {
             if (!String.valueOf(e.getMessage()).startsWith("BUSYKEY")) {
                 throw new JedisDataException("the key '" + Ascii.string(sent.key) + "': " + e.getMessage());
@@ -233,11 +232,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     }
 
     private void sendAlone(Sent sent) {
-        if (sent.payload == null) {
-            client.del(sent.key);
-        } else {
-            client.restore(sent.key, sent.expireAtMs, sent.payload, parameters());
-        }
+        client.restore(sent.key, sent.expireAtMs, sent.payload, parameters());
     }
 
     @Override

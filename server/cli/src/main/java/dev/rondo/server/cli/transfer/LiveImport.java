@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -11,11 +12,8 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
 
@@ -27,14 +25,14 @@ import redis.clients.jedis.exceptions.JedisException;
  * the import.
  */
 final class LiveImport implements AutoCloseable {
-    private static final long MIN_PAUSE_NS = 100_000_000;
+    private static final long PAUSE_NS = 100_000_000;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     /** Time for the source to replace a lost primary. By default, Redis needs about 20 seconds. */
     private static final long FAILOVER_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final Remote source;
     private final KeyCopier target;
-    private final UnaryOperator<byte[][]> keysOf;
+    private final StreamImport stream;
     private final @Nullable RedisClusterClient cluster; // null if the source is a single server
     private final Set<HostAndPort> addresses;
     private final List<PrimaryImport> primaries = new ArrayList<>();
@@ -43,12 +41,11 @@ final class LiveImport implements AutoCloseable {
      * Finds the primaries.
      *
      * @param source a server, or any node of a cluster
-     * @param keysOf returns the keys of a command
      */
-    LiveImport(Remote source, KeyCopier target, UnaryOperator<byte[][]> keysOf) throws IOException {
+    LiveImport(Remote source, KeyCopier target, StreamImport stream) throws IOException {
         this.source = source;
         this.target = target;
-        this.keysOf = keysOf;
+        this.stream = stream;
         this.cluster = source.isCluster() ? source.cluster(0) : null;
         this.addresses = cluster == null ? Set.of(source.address()) : owners(cluster);
         if (addresses.isEmpty()) {
@@ -58,24 +55,16 @@ final class LiveImport implements AutoCloseable {
 
     /** The primaries with slots, as the source knows them now. */
     private Set<HostAndPort> owners(RedisClusterClient client) {
-        Set<HostAndPort> found = new LinkedHashSet<>();
-        CommandArguments question = new CommandArguments(Protocol.Command.CLUSTER).add("SLOTS");
-        for (Object slots : (List<?>) client.executeCommand(question)) {
-            List<?> primary = (List<?>) ((List<?>) slots).get(2); // after the first slot and the last one
-            String host = primary.get(0) instanceof byte[] name ? Ascii.string(name) : "";
-            int port = (int) (long) (Long) primary.get(1);
-            // A node that does not know its own address leaves it out.
-            found.add(new HostAndPort(host.isEmpty() ? source.address().getHost() : host, port));
-        }
-        return found;
+        return new LinkedHashSet<>(source.primaries(client).values());
     }
 
     /** Copies everything that the source had, one primary after the other. */
     void copyAll(PrintStream out) throws IOException, RdbFormatException {
         for (HostAndPort address : addresses) {
-            boolean isFirst = primaries.isEmpty();
+
             try {
-                PrimaryImport primary = new PrimaryImport(source.at(address), cluster, target, isFirst, keysOf);
+                PrimaryImport primary =
+                        new PrimaryImport(source.at(address), cluster, target, stream, primaries.size());
                 primaries.add(primary);
                 long bytes = primary.copyAll();
                 out.printf(
@@ -105,6 +94,8 @@ final class LiveImport implements AutoCloseable {
                 try {
                     primaries.get(next).catchUp();
                     next++;
+                } catch (UnfollowableException e) {
+                    throw e;
                 } catch (IOException | JedisException e) {
                     awaitSuccessor(primaries.get(next), e); // which has the same place
                 }
@@ -115,7 +106,7 @@ final class LiveImport implements AutoCloseable {
     /** Waits for the failover of a lost primary. Throws the failure if there is none in time. */
     private void awaitSuccessor(PrimaryImport lost, Exception failure) throws IOException, InterruptedException {
         long endNs = System.nanoTime() + FAILOVER_NS;
-        while (cluster != null && lost.canBeResumed() && System.nanoTime() < endNs) {
+        while (cluster != null && System.nanoTime() < endNs) {
             try {
                 followSuccessors();
             } catch (JedisException e) {
@@ -134,7 +125,7 @@ final class LiveImport implements AutoCloseable {
      *
      * @throws IOException if another node has slots
      */
-    private boolean followSuccessors() throws IOException, InterruptedException {
+    private boolean followSuccessors() throws IOException {
         boolean areThere = false;
         for (HostAndPort owner : cluster == null ? Set.<HostAndPort>of() : owners(cluster)) {
             if (primaries.stream().noneMatch(each -> each.address().equals(owner))) {
@@ -145,11 +136,11 @@ final class LiveImport implements AutoCloseable {
         return areThere;
     }
 
-    private void follow(Remote successor) throws IOException, InterruptedException {
+    private void follow(Remote successor) throws IOException {
         try {
             for (int i = 0; i < primaries.size(); i++) {
                 if (primaries.get(i).isSucceededBy(successor)) {
-                    primaries.set(i, new PrimaryImport(successor, primaries.get(i)));
+                    primaries.set(i, primaries.get(i).continueAt(successor));
                     return;
                 }
             }
@@ -165,10 +156,10 @@ final class LiveImport implements AutoCloseable {
         boolean isLast = false;
         while (!isLast) {
             isLast = isStopped.getAsBoolean();
-            long startNs = System.nanoTime();
+
             catchUp();
-            if (!isLast) { // never more than half of the time, so that the source has time for its clients
-                TimeUnit.NANOSECONDS.sleep(Math.max(MIN_PAUSE_NS, System.nanoTime() - startNs));
+            if (!isLast) {
+                TimeUnit.NANOSECONDS.sleep(PAUSE_NS);
             }
         }
     }

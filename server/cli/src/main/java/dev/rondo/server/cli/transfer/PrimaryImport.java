@@ -1,6 +1,9 @@
 package dev.rondo.server.cli.transfer;
 
-import dev.rondo.server.rdb.FunctionPayload;
+import dev.rondo.server.net.Endpoint;
+import dev.rondo.server.psync.ReplicaLink;
+import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.StreamPosition;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
@@ -9,19 +12,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
-import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.params.ScanParams;
@@ -29,85 +28,88 @@ import redis.clients.jedis.resps.ScanResult;
 
 /**
  * Copies one running redis-server while its clients write. First copies everything that it had at one moment. Then
- * copies each key that was changed since, in its present state. So any command can be followed, also one with keys of
- * several slots. For one thread.
- *
- * <p>If the server is a primary of a cluster, the present state comes from the primary that has the key now. So slots
- * may move between primaries that are all followed.
+ * passes on its replication stream. For one thread.
  */
 final class PrimaryImport implements AutoCloseable {
-    private static final int PAUSE_MS = 20;
+    private static final int TIMEOUT_MS = 60_000;
+    private static final long MAX_SPOOL_BYTES = 4L << 30;
     private static final int PAGE = 500;
     private static final Pattern OFFSET = Pattern.compile("master_repl_offset:(\\d+)");
-    private static final Pattern VERSION = Pattern.compile("redis_version:(\\d+)");
+
     private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=(\\d+)");
-    /** The first version with PEXPIRETIME. */
-    private static final int VERSION_WITH_EXPIRY_TIMES = 7;
 
     private final Remote source;
     private final @Nullable UnifiedJedis cluster; // null if the server is in none
     private final KeyCopier target;
-    private final boolean hasFunctions;
-    private final UnaryOperator<byte[][]> keysOf;
-    private final ReplicaLink link;
+    private final StreamImport stream;
+    private final int shard;
+    private final ReplicaLink link = new ReplicaLink();
+    private final Spool spool = new Spool(MAX_SPOOL_BYTES);
     private final Map<Integer, RedisClient> databases = new HashMap<>();
-    private final DumpReader reader;
 
     /**
-     * Connects to both sides.
-     *
      * @param cluster a client of the cluster that the server belongs to; null if it is in none
-     * @param hasFunctions whether to copy the functions, too. All primaries of a cluster have the same
-     * @param keysOf returns the keys of a command
+     * @param shard the number of the server among the primaries. Only the functions of the first one are copied
      */
-    PrimaryImport(
-            Remote source,
-            @Nullable UnifiedJedis cluster,
-            KeyCopier target,
-            boolean hasFunctions,
-            UnaryOperator<byte[][]> keysOf)
+    PrimaryImport(Remote source, @Nullable UnifiedJedis cluster, KeyCopier target, StreamImport stream, int shard)
             throws IOException {
         this.source = source;
         this.cluster = cluster;
         this.target = target;
-        this.hasFunctions = hasFunctions;
-        this.keysOf = keysOf;
-        this.reader = new DumpReader(number(VERSION, from(0).info("server")) >= VERSION_WITH_EXPIRY_TIMES);
-        this.link = new ReplicaLink(source, keysOf);
+        this.stream = stream;
+        this.shard = shard;
+    }
+
+    /** Connects as a replica. Returns false if the server begins a full sync. */
+    private boolean connect(StreamPosition from) throws IOException {
+        link.connect(
+                new Endpoint(address().getHost(), address().getPort(), source.tls()),
+                Objects.toString(source.user(), ""),
+                Objects.toString(source.password(), ""),
+                0,
+                TIMEOUT_MS);
+        return link.resume(from);
     }
 
     /**
-     * Goes on with the node that has taken over from a lost primary.
+     * Goes on with the node that has taken over from this primary.
      *
-     * @throws IOException if the node does not have all changes that the lost primary has reported
+     * @throws IOException if the node does not have all changes that this primary has sent
      */
-    PrimaryImport(Remote successor, PrimaryImport lost) throws IOException, InterruptedException {
-        this.source = successor;
-        this.cluster = lost.cluster;
-        this.target = lost.target;
-        this.hasFunctions = lost.hasFunctions;
-        this.reader = lost.reader;
-        this.link = new ReplicaLink(successor, lost.keysOf);
-        this.keysOf = lost.keysOf;
+    PrimaryImport continueAt(Remote successor) throws IOException {
+        link.close();
+        for (List<SourceCommand> rest = nextIfAny(); rest != null; rest = nextIfAny()) {
+            stream.apply(shard, rest);
+        }
+        PrimaryImport next = new PrimaryImport(successor, cluster, target, stream, shard);
         try {
-            link.resume(lost.link);
-        } catch (IOException | RuntimeException e) {
-            link.close();
+            if (!next.connect(link.position())) {
+                throw new IOException("this node took over, but lacks a part of the changes before the failover");
+            }
+        } catch (IOException e) {
+            next.close();
             throw e;
         }
-        lost.close();
+        next.link.readThrough(next.spool::fillFrom);
+        close();
+        return next;
+    }
+
+    /** Reads from the spool of a closed link; null at its end. */
+    private @Nullable List<SourceCommand> nextIfAny() {
+        try {
+            return link.next();
+        } catch (IOException e) {
+            return null; // the successor sends the rest
+        }
     }
 
     /** Whether the server was a replica of this one, and has taken over from it. */
     boolean isSucceededBy(Remote other) {
         try (RedisClient client = other.server(0)) {
-            return client.info("replication").contains("master_replid2:" + link.history());
+            return client.info("replication")
+                    .contains("master_replid2:" + link.position().replicationId());
         }
-    }
-
-    /** Whether the import can go on with a successor of this server. */
-    boolean canBeResumed() {
-        return link.canBeResumed();
     }
 
     HostAndPort address() {
@@ -132,11 +134,12 @@ final class PrimaryImport implements AutoCloseable {
         Path file = Files.createTempFile("rondo-import-", ".rdb"); // only its owner can read it
         file.toFile().deleteOnExit(); // after Ctrl-C
         try {
-            link.save(file);
-            link.follow();
+            connect(StreamPosition.NONE);
+            link.saveSnapshot(file);
+            link.readThrough(spool::fillFrom);
             long bytes = Files.size(file);
             try (InputStream content = Files.newInputStream(file)) {
-                RdbFileReader.read(content, bytes, BuiltIns.TYPES, hasFunctions ? target : new OnlyKeys(target));
+                RdbFileReader.read(content, bytes, BuiltIns.TYPES, new Snapshot());
             }
             target.finish();
             return bytes;
@@ -145,8 +148,20 @@ final class PrimaryImport implements AutoCloseable {
         }
     }
 
-    /** Leaves out the functions. */
-    private record OnlyKeys(KeyCopier target) implements RdbFileReader.Visitor {
+    /** Passes the content of the RDB file to the target. */
+    private final class Snapshot implements RdbFileReader.Visitor {
+        @Override
+        public void aux(String name, byte[] value) {
+            link.snapshotHas(name, value);
+        }
+
+        @Override
+        public void function(byte[] code) {
+            if (shard == 0) {
+                target.function(code);
+            }
+        }
+
         @Override
         public void database(int number) {
             target.database(number);
@@ -154,12 +169,13 @@ final class PrimaryImport implements AutoCloseable {
 
         @Override
         public void key(byte[] key, Object value, long expireAtMs) {
-            target.key(key, value, expireAtMs);
+            stream.noteSender(shard, key);
+            target.key(key, value, HeldExpiries.hold(expireAtMs));
         }
     }
 
     /** Copies all changes that the source had made when this method was called. */
-    void catchUp() throws IOException, InterruptedException {
+    void catchUp() throws IOException {
         String state = from(0).info("replication");
         if (!state.contains("role:master")) { // it could lack writes, and a cluster's replica serves no keys
             throw new IOException(
@@ -168,52 +184,13 @@ final class PrimaryImport implements AutoCloseable {
                             : "this node is no primary any more, after a failover");
         }
         long end = number(OFFSET, state);
-        while (true) {
-            boolean isLast = link.offset() >= end; // before the changes are taken
-            long count = copyChanges();
-            if (isLast) {
-                return;
-            }
-            if (count == 0) {
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-            }
+        if (!state.contains("master_replid:" + link.position().replicationId())) {
+            throw new IOException("the source has restarted, or had a failover");
         }
-    }
-
-    private long copyChanges() throws IOException {
-        long count = 0;
-        Map<Integer, Set<String>> changed = link.takeChanged();
-        if (link.takeFunctionsChanged() && hasFunctions) { // first, as a key may have been written after them
-            copyFunctions();
+        while (link.position().offset() < end) {
+            stream.apply(shard, link.next());
         }
-        for (Map.Entry<Integer, Set<String>> each : changed.entrySet()) {
-            target.database(each.getKey());
-            copy(from(each.getKey()), each.getValue());
-            target.finish();
-            count += each.getValue().size();
-        }
-        return count;
-    }
-
-    private void copy(RedisClient client, Collection<String> names) throws IOException {
-        List<byte[]> keys = names.stream().map(Ascii::bytes).toList();
-        try (Pipeline pipeline = client.pipelined()) {
-            reader.read(pipeline, cluster, keys, (name, expireAtMs, payload) -> {
-                if (payload == null) {
-                    target.remove(name);
-                } else {
-                    target.restore(name, expireAtMs, payload);
-                }
-            });
-        }
-    }
-
-    private void copyFunctions() throws IOException {
-        try {
-            FunctionPayload.parse(from(0).functionDump()).forEach(target::function);
-        } catch (FunctionPayload.FormatException e) {
-            throw new IOException("the functions can't be read: " + e.getMessage(), e);
-        }
+        stream.flush();
     }
 
     /**
@@ -251,5 +228,6 @@ final class PrimaryImport implements AutoCloseable {
     public void close() throws IOException {
         databases.values().forEach(RedisClient::close);
         link.close();
+        spool.close();
     }
 }

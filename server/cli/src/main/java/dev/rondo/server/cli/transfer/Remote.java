@@ -5,17 +5,24 @@ import dev.rondo.server.backup.RespLink;
 import dev.rondo.server.cli.support.TlsOptions;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
+import redis.clients.jedis.CommandArguments;
+import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.UnifiedJedis;
 
 /**
  * The server or cluster that a subcommand talks to. Immutable.
@@ -94,6 +101,38 @@ record Remote(HostAndPort address, @Nullable String user, @Nullable String passw
         try (RedisClient client = server(0)) {
             return client.info("cluster").contains("cluster_enabled:1");
         }
+    }
+
+    /** The primary of each range of slots. A server without a cluster has one range. */
+    Map<String, HostAndPort> primaries() {
+        if (!isCluster()) {
+            return Map.of("all", address);
+        }
+        try (RedisClient client = server(0)) {
+            return primaries(client);
+        }
+    }
+
+    /** As the other method, as the cluster tells this client. */
+    Map<String, HostAndPort> primaries(UnifiedJedis client) {
+        Map<String, HostAndPort> found = new LinkedHashMap<>();
+        for (Object each :
+                (List<?>) client.executeCommand(new CommandArguments(Protocol.Command.CLUSTER).add("SLOTS"))) {
+            List<?> range = (List<?>) each;
+            List<?> primary = (List<?>) range.get(2);
+            String host = primary.get(0) instanceof byte[] name ? Ascii.string(name) : "";
+            int port = (int) (long) (Long) primary.get(1);
+            // A node that does not know its own address leaves it out.
+            found.put(
+                    range.get(0) + "-" + range.get(1),
+                    new HostAndPort(host.isEmpty() ? address.getHost() : host, port));
+        }
+        return found;
+    }
+
+    /** Opens one connection, which follows no redirections and repeats no commands. */
+    Connection connection() {
+        return new Connection(address, config().build());
     }
 
     /** Connects to one database of a server that is not in a cluster. */

@@ -49,6 +49,7 @@ final class SnapshotSession implements SnapshotLink {
     private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(1);
     private final Thread thread = new Thread(this::run, "backup-snapshot");
     private Runnable ended = () -> {};
+    private volatile Runnable moment = () -> {};
 
     // Confined to the thread.
     private @Nullable Request unanswered;
@@ -70,6 +71,11 @@ final class SnapshotSession implements SnapshotLink {
         thread.setDaemon(true);
         thread.start();
         return this;
+    }
+
+    /** Sets an action for the moment of a snapshot of all slots. */
+    void atMoment(Runnable action) {
+        moment = action;
     }
 
     CompletableFuture<byte[]> submit(SnapshotStep step, String argument) {
@@ -193,7 +199,7 @@ final class SnapshotSession implements SnapshotLink {
     private byte[] take(String slots) throws IOException, InterruptedException {
         drop();
         ServedSnapshot taken = slots.isEmpty()
-                ? ServedSnapshot.takeAll(databases, owner.source)
+                ? ServedSnapshot.takeAll(databases, owner.source, all -> moment.run())
                 : ServedSnapshot.take(databases, owner.source, SlotRanges.parse(slots), this::markMoment);
         if (taken == null) {
             throw new UnavailableException("a script or transaction keeps a slot");

@@ -29,7 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** RONDO SNAPSHOT and SYNC: gives each connection that reads a snapshot its {@link SnapshotSession}. Thread-safe. */
+/** Gives each connection that reads a snapshot its {@link SnapshotSession}. Thread-safe. */
 public final class SnapshotSessions {
     /** Each has a thread, and may keep old values. The schedule gets one beyond this number. */
     private static final int MAX_SESSIONS = 8;
@@ -106,9 +106,31 @@ public final class SnapshotSessions {
         if (!sessions.containsKey(connection)) {
             return false;
         }
-        new SyncReply(sessionOf(call), connection).start();
+        new SyncReply(sessionOf(call), connection, () -> {}).start(() -> "");
         connection.suspend();
         return true;
+    }
+
+    /** A snapshot that a stream of changes will follow. */
+    public interface FullSync {
+        /** Called at the moment that the snapshot shows, with every slot locked. Must not block. */
+        void moment();
+
+        /** The line before the snapshot. */
+        String header();
+    }
+
+    /** Answers PSYNC. The session ends with the snapshot, and the connection stays open. */
+    public void sendSnapshot(Call call, FullSync sync) {
+        Connection connection = Client.of(call).connection();
+        SnapshotSession session = sessionOf(call);
+        session.atMoment(sync::moment);
+        Runnable end = () -> {
+            sessions.remove(connection, session);
+            session.close();
+        };
+        new SyncReply(session, connection, end).start(sync::header);
+        connection.suspend();
     }
 
     private synchronized SnapshotSession sessionOf(Call call) {
@@ -123,8 +145,7 @@ public final class SnapshotSessions {
             SnapshotSession session = new SnapshotSession(this, connection.usesTls());
             connection.whenClosed(session::close);
             return session.start(() -> {
-                sessions.remove(connection);
-                if (connection.isOpen()) {
+                if (sessions.remove(connection) != null && connection.isOpen()) {
                     connection.close();
                 }
             });

@@ -7,11 +7,12 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the SYNC of {@code redis-cli --rdb} as a diskless Redis does: a random mark, the RDB file, and the mark
- * again. Reads from the session only as fast as the client takes the bytes. Runs on the connection's event loop.
+ * Sends a snapshot as a diskless Redis does: a random mark, the RDB file, and the mark again. Reads from the session
+ * only as fast as the client takes the bytes. Runs on the connection's event loop.
  */
 final class SyncReply {
     private static final int MARK_BYTES = 20;
@@ -21,8 +22,10 @@ final class SyncReply {
     private final SnapshotSession session;
     private final Connection connection;
     private final String mark;
+    private final Runnable whenSent;
 
-    SyncReply(SnapshotSession session, Connection connection) {
+    SyncReply(SnapshotSession session, Connection connection, Runnable whenSent) {
+        this.whenSent = whenSent;
         this.session = session;
         this.connection = connection;
         byte[] random = new byte[MARK_BYTES];
@@ -30,12 +33,13 @@ final class SyncReply {
         this.mark = HexFormat.of().formatHex(random);
     }
 
-    void start() {
+    /** @param header returns what precedes the snapshot, once it is taken */
+    void start(Supplier<String> header) {
         session.submit(SnapshotStep.TAKE, "")
                 .whenCompleteAsync(
                         (taken, failure) -> {
                             if (failure == null) {
-                                send(Ascii.bytes("$EOF:" + mark + "\r\n"));
+                                send(Ascii.bytes(header.get() + "$EOF:" + mark + "\r\n"));
                             } else {
                                 connection.resume(reply -> reply.error(SnapshotSessions.errorOf(failure)));
                             }
@@ -63,6 +67,7 @@ final class SyncReply {
         if (failure != null) {
             connection.close(); // the client would take an error for a part of the file
         } else if (piece.length == 0) {
+            whenSent.run();
             connection.resume(reply -> reply.raw(Ascii.bytes(mark)));
         } else {
             send(Arrays.copyOfRange(piece, Long.BYTES, piece.length));

@@ -141,18 +141,39 @@ public final class ConfiguredTls {
                 config.get(Config.TLS_SESSION_CACHING) ? Math.max(1, config.get(Config.TLS_SESSION_CACHE_TIMEOUT)) : 1);
     }
 
-    /** As in Redis, the node presents the certificate of its port, unless it has one for its role as a client. */
-    private static @Nullable ClientTls readOutgoing(Config config) throws ConfigException {
-        if (!config.get(Config.TLS_CLUSTER)) {
+    /**
+     * Reads the files for the link of REPLICAOF; null without TLS. The node needs no port with TLS for that, and no
+     * certificate. If it has no authorities either, it trusts those of the JVM.
+     */
+    public static @Nullable ClientTls readForReplication(Config config) throws IOException {
+        if (!config.get(Config.TLS_REPLICATION)) {
             return null;
         }
+        try {
+            if (!config.get(Config.TLS_CERT_FILE).isEmpty()
+                    || !config.get(Config.TLS_CLIENT_CERT_FILE).isEmpty()) {
+                return readClient(config, "tls-replication");
+            }
+            List<String> authorities = authorities(config);
+            return ClientTls.of(authorities.isEmpty() ? null : String.join("\n", authorities), null, "");
+        } catch (ConfigException | TlsException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static @Nullable ClientTls readOutgoing(Config config) throws ConfigException {
+        return config.get(Config.TLS_CLUSTER) ? readClient(config, "tls-cluster") : null;
+    }
+
+    /** As in Redis, the node presents the certificate of its port, unless it has one for its role as a client. */
+    private static ClientTls readClient(Config config, String purpose) throws ConfigException {
         boolean hasOwn = !config.get(Config.TLS_CLIENT_CERT_FILE).isEmpty();
         if (hasOwn == config.get(Config.TLS_CLIENT_KEY_FILE).isEmpty()) {
             throw new ConfigException("tls-client-cert-file and tls-client-key-file must be set together");
         }
         List<String> authorities = authorities(config);
         if (authorities.isEmpty()) {
-            throw new ConfigException("tls-cluster checks the certificates of other nodes, and nothing says who signs"
+            throw new ConfigException(purpose + " checks the certificates of other nodes, and nothing says who signs"
                     + " them; set tls-ca-cert-file or tls-ca-cert-dir");
         }
         try {
@@ -164,7 +185,7 @@ public final class ConfiguredTls {
                     authorities));
         } catch (TlsException e) {
             throw new ConfigException(
-                    (hasOwn ? "tls-client-cert-file and its key: " : "tls-cluster: ") + e.getMessage());
+                    (hasOwn ? "tls-client-cert-file and its key: " : purpose + ": ") + e.getMessage());
         }
     }
 

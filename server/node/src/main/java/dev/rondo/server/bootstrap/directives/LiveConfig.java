@@ -161,7 +161,7 @@ public final class LiveConfig {
             boolean idle = timeoutMs > 0
                     && nowMs - client.lastRequestMs() > timeoutMs
                     && client.connection().stillMs() > timeoutMs;
-            if (idle && !client.isSubscribed() && !client.isBlocked() && !client.isGateway()) {
+            if (idle && !client.isSubscribed() && !client.isBlocked() && !client.isGateway() && !client.isReplica()) {
                 client.connection().close();
             } else if (client.connection().pendingOutputBytes() > 0) {
                 client.execute(client.connection()::enforceOutputLimit);

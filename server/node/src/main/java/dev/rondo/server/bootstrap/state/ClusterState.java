@@ -223,11 +223,15 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void librariesChanged(Client client) {
+        client.awaitConfirmation(publishLibraries());
+    }
+
+    @Override
+    public CompletableFuture<String> publishLibraries() {
         code.publishLibraries();
-        holdReply(
-                client,
-                thread.confirm(
-                        cluster.authority().commitsByQuorum() ? new Requirement.Quorum() : new Requirement.OneDisk()));
+        return thread.confirm(
+                        cluster.authority().commitsByQuorum() ? new Requirement.Quorum() : new Requirement.OneDisk())
+                .thenApply(this::errorFor);
     }
 
     @Override

@@ -171,7 +171,7 @@ public final class DebugCommands {
             byte[] text = Ascii.bytes("value:" + i);
             byte[] value = size == 0 ? text : Arrays.copyOf(text, (int) size);
             call.servedSlots().in(call.keyspace().slotOf(key), slot -> {
-                if (call.databases().isReplica()) {
+                if (call.databases().isReadOnly()) {
                     throw new CommandException(Errors.READ_ONLY_REPLICA);
                 }
                 if (call.peek(slot, key) == null) {

@@ -3,38 +3,59 @@ package dev.rondo.server.command.admin;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.backup.node.SnapshotSessions;
+import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.psync.Following;
+import dev.rondo.server.psync.ReplicaFeed;
+import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 
 /**
  * The commands that make one Redis server the replica of another, and those that such a replica sends: FAILOVER, PSYNC,
- * REPLCONF, REPLICAOF, SLAVEOF and SYNC. Nodes of a cluster copy slots in a format of their own. So these commands are
- * refused with an error that says what to do instead. Only {@code redis-cli --rdb} gets a snapshot.
+ * REPLCONF, REPLICAOF, SLAVEOF and SYNC. In a sharded cluster, only {@code redis-cli --rdb} works.
  */
 public final class ReplicaOfCommands {
-    private final SnapshotSessions sessions;
+    private static final int MAX_PORT = 65_535;
+    private static final Pattern HOST = Pattern.compile("[!-~]{1,255}");
 
-    public ReplicaOfCommands(SnapshotSessions sessions) {
+    private final SnapshotSessions sessions;
+    private final Following following;
+    private final ReplicaFeed feed;
+
+    public ReplicaOfCommands(SnapshotSessions sessions, Following following, ReplicaFeed feed) {
+        this.following = following;
+        this.feed = feed;
         this.sessions = sessions;
     }
 
     public List<CommandSpec> commands() {
         return List.of(
-                manual("failover", -1).runs(ReplicaOfCommands::failover),
-                manual("replicaof", 3).flags(Flag.NO_ASYNC_LOADING).runs(ReplicaOfCommands::replicaOf),
-                manual("slaveof", 3).flags(Flag.NO_ASYNC_LOADING).runs(ReplicaOfCommands::replicaOf),
-                sync("psync", -3).runs(ReplicaOfCommands::refuseSync),
+                manual("failover", -1).runs(this::failover),
+                replicaOfCommand("replicaof"),
+                replicaOfCommand("slaveof"),
+                sync("psync", -3).runs(this::fullSync),
                 sync("sync", 1).runs(this::sendSnapshot),
                 command("replconf", -1)
                         .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE, Flag.ALLOW_BUSY)
                         .routing(Routing.ONE_NODE)
                         .runs(this::configure));
+    }
+
+    /** Runs like a function, so never in the middle of a script or of a transaction of the source. */
+    private CommandSpec replicaOfCommand(String name) {
+        return manual(name, 3)
+                .flags(Flag.NO_ASYNC_LOADING)
+                .on(CommandSpec.RunsOn.FUNCTIONS)
+                .aofReplay(Following::replay)
+                .runs(this::replicaOf);
     }
 
     private static CommandSpec manual(String name, int arity) {
@@ -47,52 +68,88 @@ public final class ReplicaOfCommands {
                 .routing(Routing.ONE_NODE);
     }
 
-    private static void failover(Call call) {
+    private void failover(Call call) {
         if (call.isCluster()) {
             throw new CommandException(
                     "ERR FAILOVER not allowed in cluster mode. Use CLUSTER FAILOVER command instead.");
         }
         boolean abort = call.count() == 2 && Arguments.is(call.argument(1), "abort");
+        if (!abort && !feed.replicas().isEmpty()) {
+            throw new CommandException("ERR FAILOVER can't promote a Redis replica; send it REPLICAOF NO ONE");
+        }
         throw new CommandException(
                 abort ? "ERR No failover in progress." : "ERR FAILOVER requires connected replicas.");
     }
 
-    /** REPLICAOF NO ONE succeeds, since a plain server is never a replica. */
-    private static void replicaOf(Call call) {
+    private void replicaOf(Call call) {
         if (call.isCluster()) {
             throw new CommandException("ERR REPLICAOF not allowed in cluster mode.");
         }
-        if (!Arguments.is(call.argument(1), "no") || !Arguments.is(call.argument(2), "one")) {
-            throw new CommandException(
-                    "ERR A plain server has no replicas and can't be one: start it with --join to have"
-                            + " it keep copies for a cluster, or fetch keys from elsewhere by MIGRATE");
+        if (call.databases().isReplica() || Client.of(call).isAtReplicaPort()) {
+            throw new CommandException("ERR REPLICAOF must go to the primary of the group; see also FAILOVER");
         }
-        call.reply().ok();
+        if (call.databases().isInFullSync()) {
+            throw new CommandException(Errors.LOADING);
+        }
+        if (Arguments.is(call.argument(1), "no") && Arguments.is(call.argument(2), "one")) {
+            following.end(call);
+            call.reply().ok();
+            return;
+        }
+        int port = (int) Arguments.toLong(call.argument(2), 0, MAX_PORT, "ERR Invalid master port");
+        String host = Ascii.string(call.argument(1));
+        if (!HOST.matcher(host).matches()) {
+            throw new CommandException("ERR Invalid master host");
+        }
+        call.reply().simple(following.follow(call, host, port) ? "OK" : "OK Already connected to specified master");
     }
 
-    /** Accepts what {@code redis-cli --rdb} sends before SYNC. */
     private void configure(Call call) {
-        if (hasOption(call, "rdb-only", "1")) {
-            sessions.open(call);
-        } else if (!hasOption(call, "capa", "eof")) {
-            refuseSync(call);
+        if (call.count() % 2 == 0) {
+            throw CommandException.syntax();
+        }
+        Client client = Client.of(call);
+        if (client.isReplica()) { // a reply would be a part of its stream
+            if (call.count() > 1 && Arguments.is(call.argument(1), "ack") && Ascii.isLong(call.argument(2))) {
+                feed.acknowledged(client, call.longArgument(2));
+            }
+            return;
+        }
+        for (int i = 1; i < call.count(); i += 2) {
+            setOption(call, Ascii.cString(call.argument(i)), call.argument(i + 1));
         }
         call.reply().ok();
     }
 
-    private static boolean hasOption(Call call, String name, String value) {
-        return call.count() == 3 && Arguments.is(call.argument(1), name) && Arguments.is(call.argument(2), value);
+    private void setOption(Call call, String name, byte[] value) {
+        switch (name.toLowerCase(Locale.ROOT)) {
+            case "rdb-only" -> {
+                if (Arguments.is(value, "1")) {
+                    sessions.open(call);
+                }
+            }
+            case "capa" -> {
+                if (Arguments.is(value, "eof")) {
+                    feed.acceptsMarks(Client.of(call));
+                }
+            }
+            case "listening-port" ->
+                feed.listensOn(Client.of(call), (int) Arguments.toLong(value, 0, MAX_PORT, "ERR Invalid port"));
+            default -> throw new CommandException("ERR Unrecognized REPLCONF option: " + name); // replicas go on
+        }
+    }
+
+    private void fullSync(Call call) {
+        if (call.isCluster()) {
+            throw new CommandException(
+                    "ERR A Redis server can't replicate from a sharded cluster; fetch its keys with rondo export");
+        }
+        feed.fullSync(call, sessions);
     }
 
     private void sendSnapshot(Call call) {
         if (!sessions.sendSnapshot(call)) {
-            refuseSync(call);
+            throw new CommandException("ERR SYNC only serves redis-cli --rdb; a replica must use PSYNC");
         }
-    }
-
-    private static void refuseSync(Call call) {
-        throw new CommandException(
-                "ERR " + call.spec().name().toUpperCase(Locale.ROOT) + " is refused: a Redis server can't"
-                        + " replicate from this one; fetch its keys with rondo export or redis-cli --rdb");
     }
 }

@@ -33,9 +33,9 @@ final class ClientFilter {
             };
         }
 
-        /** Never true for MASTER and REPLICA: nodes use the cluster bus and are not clients. */
+        /** Never true for MASTER: the link to a source is not a client. */
         boolean includes(Client client) {
-            return this == (client.isSubscribed() ? PUBSUB : NORMAL);
+            return this == (client.isReplica() ? REPLICA : client.isSubscribed() ? PUBSUB : NORMAL);
         }
     }
 

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -100,13 +101,13 @@ public final class NodeInfo {
     }
 
     /** Adds all sections. */
-    public void addTo(Info info) {
+    public void addTo(Info info, Consumer<InfoText> replication) {
         info.add(InfoSection.of("Server", this::server))
                 .add(InfoSection.of("Clients", this::clients))
                 .add(InfoSection.of("Memory", this::memory))
                 .add(InfoSection.of("Persistence", this::persistence))
                 .add(InfoSection.of("Stats", this::stats))
-                .add(InfoSection.of("Replication", this::replication))
+                .add(InfoSection.of("Replication", replication))
                 .add(InfoSection.of("CPU", NodeInfo::cpu))
                 .add(InfoSection.of("Modules", text -> {}))
                 .addOnRequest(InfoSection.of("Commandstats", this::commandStats))
@@ -389,17 +390,9 @@ public final class NodeInfo {
                 .field("acl_access_denied_channel", refusals.count(Denial.Reason.CHANNEL));
     }
 
-    private void replication(InfoText text) {
-        text.field("role", "master")
-                .field("connected_slaves", 0)
-                .field("master_failover_state", "no-failover")
-                .field("master_replid", runId)
-                .field("master_repl_offset", 0)
-                .field("second_repl_offset", -1)
-                .field("repl_backlog_active", 0)
-                .field("repl_backlog_size", 0)
-                .field("repl_backlog_first_byte_offset", 0)
-                .field("repl_backlog_histlen", 0);
+    /** Identifies this process. */
+    public String runId() {
+        return runId;
     }
 
     private static void cpu(InfoText text) {

@@ -129,10 +129,16 @@ public final class ServedSnapshot implements AutoCloseable {
     /** Takes all slots that this node serves, or fails. */
     public static ServedSnapshot takeAll(Databases databases, SnapshotSource source)
             throws IOException, InterruptedException {
+        return takeAll(databases, source, slots -> {});
+    }
+
+    /** As the other method. See {@link #take} for {@code moment}. */
+    public static ServedSnapshot takeAll(Databases databases, SnapshotSource source, Consumer<BitSet> moment)
+            throws IOException, InterruptedException {
         BitSet all = new BitSet();
         all.set(0, KeySlot.SLOTS);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            ServedSnapshot taken = take(databases, source, all, slots -> {});
+            ServedSnapshot taken = take(databases, source, all, moment);
             if (taken != null) {
                 return taken;
             }

@@ -75,10 +75,9 @@ class ConfigCommandsTest {
             assertEquals("OK", client.call("CONFIG", "SET", wish[0], wish[1]));
             assertEquals(List.of(wish[0], wish[1]), client.call("CONFIG", "GET", wish[0]));
         }
-        Err refused = (Err) client.call("CONFIG", "SET", "timeout", "5", "tls-replication", "yes");
+        Err refused = (Err) client.call("CONFIG", "SET", "timeout", "5", "replica-read-only", "no");
         assertTrue(refused.text()
-                .startsWith(failed("tls-replication", "the bus has its own encryption")
-                        .text()));
+                .startsWith(failed("replica-read-only", "writes always go to").text()));
         assertEquals(List.of("timeout", "0"), client.call("CONFIG", "GET", "timeout"));
     }
 

@@ -100,7 +100,7 @@ final class ScanCommands {
     private static byte @Nullable [] randomKey(Call call, Slot slot) {
         call.servedSlots().checkVacant(slot);
         Entry entry = call.database().random(slot, call.random());
-        if (entry != null && call.databases().isReplica()) {
+        if (entry != null && call.databases().isReadOnly()) {
             return entry.name(); // expired keys stay here, so the search for another one might never end
         }
         return entry == null || call.peek(slot, entry.name()) == null ? null : entry.name();

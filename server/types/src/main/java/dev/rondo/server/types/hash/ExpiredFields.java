@@ -32,7 +32,7 @@ final class ExpiredFields {
      * @return whether the key still exists
      */
     static boolean removeNamed(Call call, Entry entry, int from, int to, int step) {
-        if (call.isApplying() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
+        if (call.mustObey() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
             return true;
         }
         call.slotOf(entry).changing(entry);

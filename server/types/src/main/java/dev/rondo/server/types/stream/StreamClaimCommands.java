@@ -163,7 +163,7 @@ final class StreamClaimCommands {
      * the claimed entries up to this id count as received by the group.
      */
     private static void setOn(Call call, StreamValue stream, StreamGroup group, Claim claim, Claims claims) {
-        if (call.isApplying()) {
+        if (call.mustObey()) {
             claim.ids.stream().filter(id -> !id.isAfter(claim.lastId)).forEach(id -> stream.deliver(group, id));
         }
         if (claim.lastId.isAfter(group.lastId())) {

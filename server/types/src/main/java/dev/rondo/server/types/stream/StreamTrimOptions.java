@@ -134,7 +134,7 @@ record StreamTrimOptions(
 
         /** The limit for the trim. A replay has none, because effects are exact. */
         private long effectiveLimit() {
-            if (call.isApplying()) {
+            if (call.mustObey()) {
                 return 0;
             }
             if (limit != null) {

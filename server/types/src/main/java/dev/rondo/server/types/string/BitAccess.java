@@ -39,7 +39,7 @@ record BitAccess(LongSupplier maxStringBytes) {
      * write.
      */
     private long checked(Call call, @Nullable Long offset) {
-        if (offset == null || offset < 0 || !call.isApplying() && offset >> 3 >= maxStringBytes.getAsLong()) {
+        if (offset == null || offset < 0 || !call.mustObey() && offset >> 3 >= maxStringBytes.getAsLong()) {
             throw new CommandException("ERR bit offset is not an integer or out of range");
         }
         return offset;

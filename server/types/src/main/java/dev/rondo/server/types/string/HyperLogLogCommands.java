@@ -149,7 +149,7 @@ final class HyperLogLogCommands {
      */
     private static long count(Call call, Entry entry) {
         HyperLogLog sketch = of(entry);
-        boolean mayWrite = call.isApplying() || call.mayMaintain(call.slotOf(entry));
+        boolean mayWrite = call.mustObey() || call.mayMaintain(call.slotOf(entry));
         if (mayWrite) {
             store(call, entry, sketch);
         }

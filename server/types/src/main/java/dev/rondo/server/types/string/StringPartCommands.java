@@ -112,7 +112,7 @@ final class StringPartCommands {
      * write.
      */
     private void requireLength(Call call, long bytes) {
-        if (bytes > maxStringBytes.getAsLong() && !call.isApplying()) {
+        if (bytes > maxStringBytes.getAsLong() && !call.mustObey()) {
             throw new CommandException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         }
     }

@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,6 +71,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
     private volatile @Nullable LeaderTerm term;
     private volatile Contents contents = Contents.INCOMPLETE;
     private volatile long offset;
+    private Consumer<Effects> observer = effects -> {};
 
     KeyspaceLog(Databases databases, Supplier<CommandTable> commands) {
         this.databases = databases;
@@ -110,6 +112,10 @@ final class KeyspaceLog implements ScriptCache.Listener {
     }
 
     // ---- the primary ----
+
+    synchronized void observe(Consumer<Effects> newObserver) {
+        observer = newObserver;
+    }
 
     /** Begins a term, unless the keys are not clean. */
     synchronized boolean lead(LeaderTerm next) {
@@ -153,6 +159,8 @@ final class KeyspaceLog implements ScriptCache.Listener {
         Proposal proposal = append(record);
         if (proposal == null) {
             markDirty(effects);
+        } else {
+            observer.accept(effects);
         }
         return proposal;
     }

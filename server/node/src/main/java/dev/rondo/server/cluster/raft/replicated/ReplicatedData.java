@@ -14,6 +14,7 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.ScriptLanes;
@@ -23,6 +24,7 @@ import dev.rondo.server.persistence.snapshot.KeyspaceFile;
 import dev.rondo.server.persistence.snapshot.LoadException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -103,6 +105,11 @@ public final class ReplicatedData implements GroupData {
     @Override
     public CommitMode commitMode() {
         return commits;
+    }
+
+    /** Sets who gets each change that this node appends to the log, under the locks of its slots. */
+    public void observe(Consumer<Effects> observer) {
+        log.observe(observer);
     }
 
     /** What WAIT and WAITAOF wait for. */

@@ -1,0 +1,121 @@
+package dev.rondo.server.cli.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.UnfollowableException;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Repeats a command with keys of several slots on a sharded target, in steps that have one slot each. The source is
+ * never asked: the target has the same keys as the source had before the command. For one thread.
+ */
+final class CrossSlotCommands {
+    private static final Set<String> WRITING_LAST_KEY =
+            Set.of("RENAME", "RENAMENX", "COPY", "SORT", "GEORADIUS", "GEORADIUSBYMEMBER");
+    private static final Set<String> WRITING_FIRST_KEY = Set.of(
+            "BITOP",
+            "PFMERGE",
+            "SDIFFSTORE",
+            "SINTERSTORE",
+            "SUNIONSTORE",
+            "ZDIFFSTORE",
+            "ZINTERSTORE",
+            "ZUNIONSTORE",
+            "ZRANGESTORE",
+            "GEOSEARCHSTORE");
+
+    private final TargetWriter target;
+    private final String copyPrefix = "rondo-import-" + UUID.randomUUID() + "-";
+    private final Map<Integer, String> tags = new HashMap<>(); // by slot
+    private int nextTag;
+
+    CrossSlotCommands(TargetWriter target) {
+        this.target = target;
+    }
+
+    /** @param keys the very arrays that the command has as its keys */
+    void run(SourceCommand command, byte[][] keys) throws UnfollowableException {
+        int database = command.database();
+        switch (command.name()) {
+            case "DEL", "UNLINK" -> Stream.of(keys).forEach(key -> add(database, "DEL", key));
+            case "MSET", "MSETNX" -> {
+                for (int i = 1; i < command.arguments().length; i += 2) {
+                    add(database, "SET", command.argument(i), command.argument(i + 1));
+                }
+            }
+            case "SMOVE" -> {
+                add(database, "SREM", keys[0], command.argument(3));
+                add(database, "SADD", keys[1], command.argument(3));
+            }
+            case "RPOPLPUSH", "BRPOPLPUSH" -> move(database, keys, false, true);
+            case "LMOVE", "BLMOVE" ->
+                move(
+                        database,
+                        keys,
+                        command.word(3).equals("LEFT"),
+                        command.word(4).equals("LEFT"));
+            default -> runOnCopies(command, keys);
+        }
+    }
+
+    private void add(int database, String name, byte[]... rest) {
+        target.add(SourceCommand.of(database, name, rest));
+    }
+
+    private void move(int database, byte[][] keys, boolean fromLeft, boolean toLeft) throws UnfollowableException {
+        byte[] element = (byte[]) target.call(SourceCommand.of(database, fromLeft ? "LPOP" : "RPOP", keys[0]));
+        if (element == null) {
+            throw new UnfollowableException("the target has lost the list '" + Ascii.string(keys[0]) + "'");
+        }
+        add(database, toLeft ? "LPUSH" : "RPUSH", keys[1], element);
+    }
+
+    /** Copies the inputs into the slot of the result. The copies exist only within one transaction. */
+    private void runOnCopies(SourceCommand command, byte[][] keys) throws UnfollowableException {
+        if (!WRITING_FIRST_KEY.contains(command.name()) && !WRITING_LAST_KEY.contains(command.name())) {
+            throw UnfollowableException.of(command);
+        }
+        int database = command.database();
+        int slot = KeySlot.of(keys[WRITING_FIRST_KEY.contains(command.name()) ? 0 : keys.length - 1]);
+        IdentityHashMap<byte[], byte[]> copies = new IdentityHashMap<>();
+        List<SourceCommand> restores = new ArrayList<>();
+        for (byte[] key : keys) {
+            if (KeySlot.of(key) != slot && !copies.containsKey(key)) {
+                byte[] copy = Ascii.bytes(tagOf(slot) + copyPrefix + copies.size());
+                copies.put(key, copy);
+                if (target.call(SourceCommand.of(database, "DUMP", key)) instanceof byte[] payload) {
+                    long atMs = (Long) requireNonNull(target.call(SourceCommand.of(database, "PEXPIRETIME", key)));
+                    restores.add(SourceCommand.restore(database, copy, atMs, payload));
+                }
+            }
+        }
+        restores.forEach(target::add);
+        target.add(new SourceCommand(
+                database,
+                Stream.of(command.arguments())
+                        .map(each -> copies.getOrDefault(each, each))
+                        .toArray(byte[][]::new)));
+        add(database, "DEL", copies.values().toArray(byte[][]::new));
+        if (command.name().startsWith("RENAME")) {
+            add(database, "DEL", keys[0]);
+        }
+    }
+
+    private String tagOf(int slot) {
+        while (!tags.containsKey(slot)) {
+            String tag = "{" + nextTag++ + "}";
+            tags.putIfAbsent(KeySlot.of(Ascii.bytes(tag)), tag);
+        }
+        return tags.get(slot);
+    }
+}

@@ -1,0 +1,176 @@
+package dev.rondo.server.cli.transfer;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.UnfollowableException;
+import dev.rondo.server.rdb.FunctionPayload;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import redis.clients.jedis.RedisClusterClient;
+import redis.clients.jedis.exceptions.JedisException;
+
+/**
+ * Applies the replication streams of the source's primaries to the target. For one thread.
+ *
+ * <p>The streams of a Redis Cluster have no common order. That matters only for a slot that has moved, so that two
+ * primaries have sent keys of it. The commands of such a slot are not applied. Their keys are copied from the present
+ * owner instead.
+ */
+final class StreamImport implements AutoCloseable {
+    private static final int UNSEEN = -1;
+    private static final int SEVERAL = -2;
+    private static final int MAX_MOVED_KEYS = 1000;
+
+    private record MovedKey(int database, String name) {}
+
+    private final Remote source;
+    private final KeyCopier copier;
+    private final CommandTable commands;
+    private final TargetWriter writer;
+    private final CrossSlotCommands crossSlots;
+    private final int[] senders = new int[KeySlot.SLOTS]; // the shard that has sent keys of each slot
+    private final Set<MovedKey> movedKeys = new HashSet<>();
+    private final Map<Integer, RedisClusterClient> sourceDatabases = new HashMap<>();
+
+    StreamImport(Remote source, Remote target, KeyCopier copier, CommandTable commands) {
+        this.source = source;
+        this.copier = copier;
+        this.commands = commands;
+        this.writer = new TargetWriter(target, commands);
+        this.crossSlots = new CrossSlotCommands(writer);
+        Arrays.fill(senders, UNSEEN);
+    }
+
+    /** Notes that a shard of the source has sent a key. Returns whether its slot has moved. */
+    boolean noteSender(int shard, byte[] key) {
+        int slot = KeySlot.of(key);
+        senders[slot] = senders[slot] == UNSEEN || senders[slot] == shard ? shard : SEVERAL;
+        return senders[slot] == SEVERAL;
+    }
+
+    /** Applies a transaction of a shard, at the latest in {@link #flush}. */
+    void apply(int shard, List<SourceCommand> transaction) throws UnfollowableException {
+        for (SourceCommand command : transaction) {
+            if (command.name().equals("FUNCTION")) {
+                if (shard == 0) { // all primaries have the same functions
+                    changeFunctions(command);
+                }
+            } else if (!command.isMessage() && !isSlotChange(command)) {
+                write(shard, command);
+            }
+        }
+        if (movedKeys.size() >= MAX_MOVED_KEYS) {
+            copyMovedKeys();
+        }
+        writer.flushIfFull();
+    }
+
+    /** Whether the command only tells who owns a slot. Valkey sends it to its replicas. */
+    private static boolean isSlotChange(SourceCommand command) {
+        return command.name().equals("CLUSTER") && command.word(1).equals("SETSLOT");
+    }
+
+    private void write(int shard, SourceCommand command) throws UnfollowableException {
+        byte[][] keys = commands.keysOf(command.arguments());
+        if (keys.length == 0) { // FLUSHALL and SWAPDB would also hit the keys that the target had before
+            throw UnfollowableException.of(command);
+        }
+        int slot = KeySlot.of(keys[0]);
+        if (noteSender(shard, keys[0])) {
+            noteMoved(command, keys);
+        } else if (writer.isSharded() && Stream.of(keys).anyMatch(key -> KeySlot.of(key) != slot)) {
+            crossSlots.run(command, keys);
+        } else {
+            writer.add(withoutTrimLimit(HeldExpiries.hold(command, System.currentTimeMillis())));
+        }
+    }
+
+    /** Redis makes an approximate trim exact, but leaves its LIMIT. Only a replica may accept that. */
+    private static SourceCommand withoutTrimLimit(SourceCommand command) {
+        if (!command.name().equals("XADD") && !command.name().equals("XTRIM")) {
+            return command;
+        }
+        int at = 2;
+        while (true) {
+            switch (command.word(at)) {
+                case "NOMKSTREAM" -> at++;
+                case "MAXLEN", "MINID" -> at += Set.of("=", "~").contains(command.word(at + 1)) ? 3 : 2;
+                case "LIMIT" -> {
+                    List<byte[]> rest = new ArrayList<>(Arrays.asList(command.arguments()));
+                    rest.subList(at, at + 2).clear();
+                    return withoutTrimLimit(new SourceCommand(command.database(), rest.toArray(byte[][]::new)));
+                }
+                default -> {
+                    return command;
+                }
+            }
+        }
+    }
+
+    private void changeFunctions(SourceCommand command) throws UnfollowableException {
+        byte[] last = command.argument(command.arguments().length - 1);
+        try {
+            if (command.word(1).equals("LOAD")) {
+                copier.function(last);
+            } else if (command.word(1).equals("DELETE")) {
+                copier.deleteLibrary(last);
+            } else if (command.word(1).equals("RESTORE") && !command.word(3).equals("FLUSH")) {
+                FunctionPayload.parse(command.argument(2)).forEach(copier::function);
+            } else {
+                throw new UnfollowableException("the source has removed all functions, which can't be followed");
+            }
+        } catch (FunctionPayload.FormatException | JedisException e) {
+            throw new UnfollowableException("the functions can't be copied: " + Remote.reason(e));
+        }
+    }
+
+    private void noteMoved(SourceCommand command, byte[][] keys) {
+        CommandSpec spec = requireNonNull(commands.named(command.arguments()));
+        int other = spec.hasOtherDatabase() ? spec.otherDatabase(command.arguments()) : -1;
+        for (byte[] key : keys) {
+            movedKeys.add(new MovedKey(command.database(), Ascii.string(key)));
+            if (other >= 0) {
+                movedKeys.add(new MovedKey(other, Ascii.string(key)));
+            }
+        }
+    }
+
+    private void copyMovedKeys() throws UnfollowableException {
+        for (MovedKey moved : movedKeys) {
+            RedisClusterClient owner = sourceDatabases.computeIfAbsent(moved.database, source::cluster);
+            byte[] key = Ascii.bytes(moved.name);
+            byte[] payload = owner.dump(key);
+            long leftMs = owner.pttl(key); // if the key has changed in between, it comes again
+            long atMs = leftMs < 0 ? -1 : HeldExpiries.hold(System.currentTimeMillis() + leftMs);
+            writer.add(
+                    payload == null || leftMs < -1
+                            ? SourceCommand.of(moved.database, "DEL", key)
+                            : SourceCommand.restore(moved.database, key, atMs, payload));
+            writer.flushIfFull();
+        }
+        movedKeys.clear();
+    }
+
+    /** Waits until the target has everything. */
+    void flush() throws UnfollowableException {
+        copyMovedKeys();
+        writer.flush();
+    }
+
+    @Override
+    public void close() {
+        writer.close();
+        sourceDatabases.values().forEach(RedisClusterClient::close);
+    }
+}

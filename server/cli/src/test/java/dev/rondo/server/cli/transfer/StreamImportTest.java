@@ -1,0 +1,53 @@
+package dev.rondo.server.cli.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.rondo.server.RondoServer;
+import dev.rondo.server.bootstrap.Commands;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.UnfollowableException;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisClient;
+
+class StreamImportTest {
+    private static final CommandTable COMMANDS = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
+
+    private static List<SourceCommand> commands(String... lines) {
+        return Stream.of(lines)
+                .map(line -> new SourceCommand(
+                        0, Stream.of(line.split(" ")).map(Ascii::bytes).toArray(byte[][]::new)))
+                .toList();
+    }
+
+    @Test
+    void aKeyOutlivesItsExpiryUntilItsRenewalArrives() throws IOException, StartException {
+        try (RondoServer server =
+                RondoServer.builder().set("cluster-enabled", "no").start()) {
+            Remote target = new Remote(new HostAndPort("127.0.0.1", server.port()), null, null, null);
+            try (KeyCopier copier = new KeyCopier(target, true);
+                    StreamImport stream = new StreamImport(target, target, copier, COMMANDS);
+                    RedisClient client = target.server(0)) {
+                stream.apply(0, commands("SET renewed 41 PXAT 1", "SET over 1 EXAT 1", "SETEX relative 1000 v"));
+                stream.flush();
+                stream.apply(0, commands("INCR renewed", "PEXPIREAT renewed 9000000000000 GT"));
+                stream.flush();
+                HeldExpiries.release(target, COMMANDS);
+
+                assertEquals("42", client.get("renewed"));
+                assertEquals(9_000_000_000_000L, client.pexpireTime("renewed"));
+                assertFalse(client.exists("over"));
+                assertEquals(1000, (double) client.ttl("relative"), 500);
+                assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("FLUSHALL")));
+            }
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.rondo.server.psync;
+
+import dev.rondo.server.dispatch.LibraryChanges;
+import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.rdb.FunctionPayload;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.FunctionLibraries;
+import dev.rondo.server.scripting.ScriptException;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Applies the source's changes of function libraries. A group keeps libraries outside its log. So each change is
+ * confirmed before the position advances, and may be repeated after a failover. The methods block.
+ */
+final class SourceLibraries {
+    private final NodeParts parts;
+
+    SourceLibraries(NodeParts parts) {
+        this.parts = parts;
+    }
+
+    void replaceAll(List<byte[]> codes) throws IOException {
+        restore(codes, FunctionLibraries.Restoring.FLUSH);
+    }
+
+    /** Applies a subcommand of FUNCTION. */
+    void apply(SourceCommand command) throws IOException {
+        byte[] last = command.argument(command.arguments().length - 1);
+        switch (command.word(1)) {
+            case "LOAD" -> restore(List.of(last), FunctionLibraries.Restoring.REPLACE);
+            case "FLUSH" -> replaceAll(List.of());
+            case "RESTORE" ->
+                restore(
+                        codesOf(command.argument(2)),
+                        command.word(3).equals("FLUSH")
+                                ? FunctionLibraries.Restoring.FLUSH
+                                : FunctionLibraries.Restoring.REPLACE);
+            case "DELETE" -> delete(Ascii.string(last));
+            default -> throw UnfollowableException.of(command);
+        }
+    }
+
+    private static List<byte[]> codesOf(byte[] payload) throws UnfollowableException {
+        try {
+            return FunctionPayload.parse(payload);
+        } catch (FunctionPayload.FormatException e) {
+            throw new UnfollowableException("the functions of the source can't be read: " + e.getMessage());
+        }
+    }
+
+    private void delete(String name) throws IOException {
+        change(libraries -> {
+            if (libraries.all().stream().anyMatch(each -> each.name().equals(name))) {
+                libraries.delete(name);
+            }
+        });
+    }
+
+    private void restore(List<byte[]> codes, FunctionLibraries.Restoring how) throws IOException {
+        change(libraries -> {
+            parts.shared().checkLibraries(codes);
+            libraries.restore(codes, how);
+        });
+    }
+
+    private void change(LibraryChanges.Work work) throws IOException {
+        CompletableFuture<CompletableFuture<String>> confirmation = new CompletableFuture<>();
+        try {
+            parts.scripts().libraryChanges().run(libraries -> {
+                work.run(libraries);
+                confirmation.complete(parts.shared().publishLibraries());
+            });
+        } catch (ScriptException e) {
+            throw new UnfollowableException("a function library of the source can't be loaded: " + e.getMessage());
+        }
+        String error = confirmation.join().join();
+        if (!error.isEmpty()) {
+            throw new IOException(error);
+        }
+    }
+}

@@ -1,5 +1,6 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +27,9 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupDriver {
     private static final Logger log = LoggerFactory.getLogger(GroupDriver.class);
+
+    /** If no reply waits for entries, they are at least this far apart. Otherwise a fast network gets one per write. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private record Fetch(MemberId owner, CompletableFuture<Snapshot> answer) {}
 
@@ -41,6 +46,9 @@ final class GroupDriver {
 
     /** Not null while the machine serves. */
     private @Nullable LeaderTerm serving;
+
+    private long lingersUntilNs;
+
     /** Not null while the machine serves, if the node tracks followers. */
     private @Nullable ReplicationTracker tracker;
 
@@ -318,6 +326,7 @@ final class GroupDriver {
         LeaderTerm term = new LeaderTerm(group.term(), node.options(), this::signalled, node::progressed);
         serving = term;
         ticket = null;
+        lingersUntilNs = node.nowNs();
         tracker = node.options().tracksFollowers() ? new ReplicationTracker(group) : null;
         publish(term);
         machine.leads(number, term);
@@ -374,7 +383,21 @@ final class GroupDriver {
      */
     private boolean isEntryDue(LeaderTerm term) {
         long bytes = term.newBytes();
-        return bytes > 0 && (!awaitsMajority() || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
+        return bytes > 0
+                && (!awaitsMajority() && lingerNs() <= 0 || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
+    }
+
+    private long lingerNs() {
+        return node.options().raft().acknowledgement() == Acknowledgement.AT_ONCE ? lingersUntilNs - node.nowNs() : 0;
+    }
+
+    /** The time after which records become an entry without any further input; {@link Long#MAX_VALUE} if none do. */
+    long untilEntryNs() {
+        boolean lingers = node.options().raft().acknowledgement() == Acknowledgement.AT_ONCE
+                && serving != null
+                && serving.newBytes() > 0
+                && !awaitsMajority();
+        return lingers ? lingerNs() : Long.MAX_VALUE;
     }
 
     private boolean awaitsMajority() {
@@ -390,6 +413,7 @@ final class GroupDriver {
      */
     private boolean log(LeaderTerm term) {
         List<byte[]> records = term.takeRecords();
+        lingersUntilNs = node.nowNs() + LINGER_NS;
         int first = 0;
         while (first < records.size()) {
             int end = Records.endOfEntry(records, first, maxEntryBytes);

@@ -322,6 +322,7 @@ public final class RaftNode {
         try {
             boolean wasBusy = mailbox.run(MAX_TASKS);
             wasBusy |= tick();
+            touchDueEntries();
             wasBusy |= stepGroups();
             writer.start();
             outgoing.forEach(outside.network()::send);
@@ -339,7 +340,19 @@ public final class RaftNode {
 
     /** Waits until there may be something to do. */
     public void await() {
-        mailbox.await(nextTickNs - nowNs());
+        long waitNs = nextTickNs - nowNs();
+        for (GroupDriver driver : groups) {
+            waitNs = driver == null ? waitNs : Math.min(waitNs, driver.untilEntryNs());
+        }
+        mailbox.await(waitNs);
+    }
+
+    private void touchDueEntries() {
+        for (GroupDriver driver : groups) {
+            if (driver != null && driver.untilEntryNs() <= 0) {
+                touch(driver);
+            }
+        }
     }
 
     /** Time in which the thread has not run does not count. Otherwise it would miss messages that wait for it. */
@@ -433,7 +446,7 @@ public final class RaftNode {
         }
     }
 
-    private long nowNs() {
+    long nowNs() {
         return outside.nanoTime().getAsLong();
     }
 

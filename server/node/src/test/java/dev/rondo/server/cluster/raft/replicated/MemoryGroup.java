@@ -46,6 +46,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -84,7 +85,11 @@ final class MemoryGroup {
     }
 
     void tick() {
-        nowNs += NodeOptions.DEFAULT.tick().toNanos();
+        pass(NodeOptions.DEFAULT.tick());
+    }
+
+    void pass(Duration time) {
+        nowNs += time.toNanos();
         for (Node node : nodes) {
             node.data.tick(node.raft, group -> false);
             node.transfers.tick();

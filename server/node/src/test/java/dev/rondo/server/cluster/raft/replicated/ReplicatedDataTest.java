@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft.replicated;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -8,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Node;
 import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Reply;
+import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -129,6 +133,23 @@ class ReplicatedDataTest {
         group.heal();
         assertEquals(2, away.machine().loads());
         group.nodes.forEach(node -> assertNotNull(node.scripts.cache().find(sha1)));
+    }
+
+    @Test
+    void inModeAsyncTheFirstWriteLeavesAtOnceAndTheNextOnesGather() throws IOException {
+        Node primary = start("async");
+        List<WriteProgress> writes = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            primary.run(0, "INCR counter");
+            writes.add(requireNonNull(primary.data.writes().writesSoFar()));
+            group.pass(Duration.ofMillis(1));
+        }
+
+        assertEquals(
+                List.of(2, 0),
+                writes.stream().map(WriteProgress::replicasThatReceived).toList());
+        group.pass(Duration.ofMillis(4));
+        assertEquals(2, writes.get(1).replicasThatReceived());
     }
 
     @Test

@@ -214,11 +214,28 @@ class ReplicatedCommandsTest {
     }
 
     @Test
+    void aScriptThatOutlastsItsPrimaryLeavesNoWrite() {
+        run(primary, "CONFIG SET busy-reply-threshold 50; SET a 1");
+        RondoServer old = group.primary();
+        WireClient reader = readerOf(old);
+        primary.send("EVAL", "redis.call('INCR', 'a') redis.call('INCR', 'b') while true do end", "0");
+        eventually(() -> assertTrue(run(reader, "GET b").contains("BUSY")));
+
+        requireNonNull(old.group()).switchPrimary().join();
+        primary = connect(group.primary().port());
+        run(primary, "INCRBY a 10");
+        eventually(() -> assertEquals("[11, null]", run(reader, "MGET a b")));
+        assertTrue(run(reader, "INFO raft").contains("raft_checkpoints_loaded:1"));
+        run(primary, "CONFIG SET busy-reply-threshold 5000");
+        group.awaitWhole();
+    }
+
+    @Test
     @Order(Integer.MAX_VALUE)
     void theNextPrimaryKnowsTheScriptsFromEval() {
         String script = "return(redis.call('INCR','b'))";
         String sha1 = run(primary, "EVAL return(redis.sha1hex(ARGV[1])) 0 " + script);
-        run(primary, "INCR a; EVAL " + script + " 0; WAIT 2 0");
+        run(primary, "INCR a; EVAL " + script + " 0");
 
         group.kill(group.primary());
         primary = connect(group.primary().port());

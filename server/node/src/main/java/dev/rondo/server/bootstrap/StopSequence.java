@@ -272,6 +272,7 @@ final class StopSequence {
         end(backups::close);
         end(this::endScripts);
         if (raft != null) {
+            end(() -> raft.drain(drainTimeoutMs));
             end(raft::close);
         }
         if (cluster != null) {

@@ -826,6 +826,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         requireNonNull(host).passOnAll(peerTable);
     }
 
+    /** Waits until the last writes of a replicated server are committed. Their replies may have left before. */
+    public void drain(long timeoutMs) {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        while (group() != null && served.waitingBytes() > 0 && System.nanoTime() - endNs < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        }
+    }
+
     @Override
     public void close() {
         timer.shutdownNow();

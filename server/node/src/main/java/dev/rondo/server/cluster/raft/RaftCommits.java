@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftCommits implements CommitMode {
     private static final Logger log = LoggerFactory.getLogger(RaftCommits.class);
-    static final String UNKNOWN_OUTCOME =
+    public static final String UNKNOWN_OUTCOME =
             "NOQUORUM The write was applied here, but no majority has confirmed it in time" + MAY_OR_MAY_NOT + "last.";
     private static final String UNDONE =
             "ERR The request has changed more than fits into an entry of the Raft log, so all its changes were undone.";

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft.replicated;
 
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.cluster.raft.RaftCommits;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
-    static final String UNKNOWN_OUTCOME =
-            "NOQUORUM The write was applied here, but no majority has confirmed it in time" + MAY_OR_MAY_NOT + "last.";
+
     static final String ROLLED_BACK =
             "ERR The write was rolled back, because the primary has changed or the log could not take it";
     static final String UNCONFIRMED_READ =
@@ -296,7 +296,9 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
             if (request.stream().allMatch(Awaited::isRead)) {
                 return UNCONFIRMED_READ;
             }
-            return request.stream().allMatch(each -> each.isRead || each.term == null) ? ROLLED_BACK : UNKNOWN_OUTCOME;
+            return request.stream().allMatch(each -> each.isRead || each.term == null)
+                    ? ROLLED_BACK
+                    : RaftCommits.UNKNOWN_OUTCOME;
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.cluster.raft.RaftCommits;
 import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Node;
 import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Reply;
 import dev.rondo.server.commit.WriteProgress;
@@ -53,7 +54,7 @@ class ReplicatedDataTest {
         assertEquals(List.of(writeWaits, readWaits), List.of(!write.mayLeave(), !read.mayLeave()));
 
         group.until(() -> write.mayLeave() && read.mayLeave());
-        assertEquals(writeWaits ? ReplicatedCommits.UNKNOWN_OUTCOME : null, write.error());
+        assertEquals(writeWaits ? RaftCommits.UNKNOWN_OUTCOME : null, write.error());
         assertEquals(readWaits ? ReplicatedCommits.UNCONFIRMED_READ : null, read.error());
     }
 

@@ -44,6 +44,9 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     /** The directive that is {@code no} in a replicated server. The settings of a sharded cluster lack it. */
     public static final String SHARDED = "cluster-enabled";
 
+    /** The directive for the number of databases. Only the settings of a replicated server have it. */
+    public static final String DATABASES = "databases";
+
     private static final String COMMIT_MODE = "commit-mode";
     private static final String WITHOUT_REPLICAS = "commit-without-replicas";
     private static final String RAFT = "raft";
@@ -192,12 +195,11 @@ public record ClusterSettings(SortedMap<String, Value> values) {
      * adopts the cluster's values, unless its configuration promises more to its clients.
      */
     public @Nullable String refusal(ClusterSettings cluster) {
+        if (isUnsharded()) {
+            return refusalOfGroup(cluster);
+        }
         Value own = values.get(COMMIT_MODE);
         Value theirs = cluster.values.get(COMMIT_MODE);
-        if (own != null && theirs != null && isUnsharded() && !own.text.equals(theirs.text)) {
-            return "this node is configured with commit-mode " + own.text + ", its group has " + theirs.text
-                    + "; to change the mode, stop all nodes, and start them with the new one";
-        }
         if (own != null && theirs != null && own.text.equals(RAFT) != theirs.text.equals(RAFT)) {
             return "this node is configured with commit-mode " + own.text + ", its cluster has " + theirs.text
                     + ", and commit-mode raft can't be mixed with others; start this node with commit-mode "
@@ -213,6 +215,19 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return "this node is configured with commit-mode " + own.text + ", its cluster has " + theirs.text
                 + "; change the cluster first (CONFIG SET commit-mode " + own.text
                 + " on any of its nodes) or start this node with commit-mode " + theirs.text;
+    }
+
+    /** These directives are fixed when a node of a replicated server starts, so it can't adopt them. */
+    private @Nullable String refusalOfGroup(ClusterSettings group) {
+        for (String name : List.of(COMMIT_MODE, DATABASES)) {
+            String own = text(name, "");
+            String theirs = group.text(name, own);
+            if (!own.equals(theirs)) {
+                return "this node is configured with " + name + " " + own + ", its group has " + theirs
+                        + "; to change that, stop all nodes, and start them with the new value";
+            }
+        }
+        return null;
     }
 
     public List<PlacementProtos.Setting> toProto() {

@@ -92,6 +92,7 @@ class GroupMembersTest {
     private void assertStrangersAreRefused(String seed) throws Exception {
         assertRefused("same cluster-enabled", "sharded", "cluster-enabled", "yes", "join", seed);
         assertRefused("its group has async", "stricter", "commit-mode", "replica", "join", seed);
+        assertRefused("its group has 16", "smaller", "databases", "2", "join", seed);
         Path snapshot = Files.createDirectory(folder.resolve("filled")).resolve("dump.rdb");
         Files.copy(folder.resolve("node2/dump.rdb"), snapshot);
         assertRefused("its group exists already", "filled", "join", seed);

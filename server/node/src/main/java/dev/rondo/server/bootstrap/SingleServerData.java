@@ -66,6 +66,7 @@ record SingleServerData(Config config, SnapshotSource source, Supplier<Node> nod
                 config.get(Config.DATABASES),
                 Slot.Role.PRIMARY,
                 node.get().databases().types());
+        log.info("Converting the data of this server. All nodes wait for that");
         load(keys);
         if (!source.libraries().isEmpty()) {
             state.get().keepLoadedLibraries();

@@ -101,6 +101,7 @@ public final class ClusterAddress {
                 .forEach(each -> settings.put(each.name(), config.text(each)));
         if (config.form() == Form.REPLICATED) {
             settings.put(ClusterSettings.SHARDED, config.text(Config.CLUSTER_ENABLED));
+            settings.put(ClusterSettings.DATABASES, config.text(Config.DATABASES));
             bus = bus.withSecurity(bus.security().unsharded());
         }
         // Nodes that start together become ready at different times, up to about the duration of one start apart.

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.raft;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.MemberId;
@@ -37,7 +38,12 @@ final class ReplicatedGroup implements Group {
     /** A group passes through unfit sizes while nodes join. The log warns only of one that lasts. */
     private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private record Leadership(@Nullable Member primary, long term) {}
+    /** Has no {@link Member}, because a change of its zone or weight is no news. */
+    private record Leadership(@Nullable Identity primary, long term) {
+        static Leadership of(@Nullable Member primary, long term) {
+            return new Leadership(primary == null ? null : Identity.of(primary), term);
+        }
+    }
 
     private final Member self;
     private final PeerTable peers;
@@ -165,7 +171,7 @@ final class ReplicatedGroup implements Group {
 
     /** Whether {@link #look} would call the listeners. */
     boolean hasNews() {
-        return !new Leadership(primary(), term()).equals(announced);
+        return !Leadership.of(primary(), term()).equals(announced);
     }
 
     /** Notes the members, and announces a new primary. Called regularly, by one thread. */
@@ -176,7 +182,7 @@ final class ReplicatedGroup implements Group {
             status = reported;
         }
         Member primary = primary();
-        Leadership now = new Leadership(primary, term());
+        Leadership now = Leadership.of(primary, term());
         if (!now.equals(announced)) {
             announced = now;
             if (primary == null) {

@@ -494,9 +494,12 @@ public final class Call extends Invocation {
         return entry;
     }
 
-    /** Whether this node makes the changes of {@link #maintenance} in a slot. A replica gets them as effects. */
+    /**
+     * Whether this node makes the changes of {@link #maintenance} in a slot. A replica gets them as effects. A write
+     * makes them even if its term has just ended, or it would add a second entry beside an expired one.
+     */
     public boolean mayMaintain(Slot home) {
-        return home.isPrimary() && !databases().isReadOnly();
+        return home.isPrimary() && (!databases().isReadOnly() || spec().is(Flag.WRITE));
     }
 
     /** Changes that no client has requested, such as expiry. */

@@ -12,7 +12,9 @@ final class ScriptPermit {
     /** Maximum time to spin. A script on another event loop ends sooner than a notification would arrive. */
     private static final long SPIN_NS = 20_000;
 
-    private final Semaphore permit = new Semaphore(1);
+    /** Fair, so that a lane with a queue of scripts does not starve checkpoints and replication. */
+    private final Semaphore permit = new Semaphore(1, true);
+
     private final boolean isNeeded;
 
     ScriptPermit(boolean isNeeded) {

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 final class KeyspaceLog implements ScriptCache.Listener {
     /** The largest write or transaction. The log and the network handle each record as a whole. */
     static final long MAX_REQUEST_BYTES = 64L << 20;
-    /** Scripts and some commands change more than their arguments say. */
+    /** Some commands change more than their arguments say. */
     private static final long MAX_RECORD_BYTES = 2 * MAX_REQUEST_BYTES;
 
     private static final int MAX_DIRTY_KEYS = 500_000;
@@ -182,8 +182,13 @@ final class KeyspaceLog implements ScriptCache.Listener {
         return new Proposal(serving, number);
     }
 
+    /** The limits for writes don't apply to the text of a script, and EVAL_RO is never held back. */
     @Override
     public void added(byte[] script) {
+        LeaderTerm serving = term;
+        if (serving == null || serving.waitingBytes() + script.length > MAX_RECORD_BYTES) {
+            return;
+        }
         append(LogRecord.begin(writers.get(), LogRecord.SCRIPT).bytes(script).content());
     }
 

@@ -138,6 +138,7 @@ final class MemoryGroup {
         final ScriptLanes scripts = new ScriptLanes(() -> fail("no script runs"), false, () -> 0);
         final PauseGate pauseGate = new PauseGate();
         final ReplicatedData data;
+        long commandTimeMs = NOW_MS;
         boolean isCutOff;
         /** Lets the log seem long, until the next checkpoint. */
         boolean wantsCheckpoint;
@@ -216,7 +217,7 @@ final class MemoryGroup {
                     spec.hasOtherDatabase() ? databases.get(1 - database) : null);
             locks.lock();
             try {
-                call.begin(null, databases.get(database), new ReplyWriter(), NOW_MS);
+                call.begin(null, databases.get(database), new ReplyWriter(), commandTimeMs);
                 if (spec.hasKeys()) {
                     call.locked(null, locks.first());
                 }

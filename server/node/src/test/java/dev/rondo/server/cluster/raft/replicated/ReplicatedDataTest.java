@@ -109,6 +109,20 @@ class ReplicatedDataTest {
     }
 
     @Test
+    void aLateWriteToAnExpiredKeyLeavesNothingBehind() throws IOException {
+        Node primary = start("raft");
+        Node replica = group.nodes.get(group.nodes.indexOf(primary) == 0 ? 1 : 0);
+        primary.run(0, "PEXPIRE queue 1");
+        group.heal();
+
+        replica.commandTimeMs += 1000;
+        replica.run(0, "RPUSH queue late");
+        primary.run(0, "DEL queue");
+        group.heal();
+        assertEquals(Set.of(), replica.contents().keySet());
+    }
+
+    @Test
     void aGroupServesAgainAfterAllNodesHadDirtyKeys() throws IOException {
         Node primary = start("raft");
         group.nodes.forEach(node -> node.isCutOff = true);

@@ -109,7 +109,9 @@ public record Report(
                 percentile(all, 50),
                 percentile(all, 99),
                 percentile(all, 100)));
-        line(text, "from a crash or freeze of a slot's primary to the next accepted write:");
+        if (!failovers.isEmpty()) {
+            line(text, "from a crash or freeze of a slot's primary to the next accepted write:");
+        }
         failovers.forEach((kind, all) -> line(
                 text,
                 "  %s: %d samples, p50 %.0f ms, p99 %.0f ms, max %.0f ms",

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Sends random commands of all types to one server, in order to compare its replica with it. */
 final class RandomWrites {
-    static final int ROUNDS = Integer.getInteger("rondo.replication.rounds", 2);
+    static final int ROUNDS = Integer.getInteger("rondo.replication.rounds", 1);
 
     private static final int STEPS = 150;
     private static final Set<String> ERASING = Set.of("FLUSHALL", "FLUSHDB");

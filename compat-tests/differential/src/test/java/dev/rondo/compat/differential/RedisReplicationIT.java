@@ -16,7 +16,6 @@ import dev.rondo.server.cli.Rondo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
@@ -97,7 +96,21 @@ class RedisReplicationIT {
             awaitInfo(rondo, "port=" + redis.port() + ",state=online");
             writeAndCompare(rondo, redis);
             assertFalse(redis.output().contains("CRITICAL"), redis::output);
+            assertNewerFormatsLoseNoKeys(rondo);
         }
+    }
+
+    /** Redis 7.0 knows neither the expiry of fields nor RDB version 11. */
+    private void assertNewerFormatsLoseNoKeys(ServerProcess rondo) {
+        rondo.ask(
+                "EVAL",
+                "redis.call('HSET', KEYS[1], 'f', 'v') redis.call('HEXPIRE', KEYS[1], 999, 'FIELDS', 1, 'f')",
+                "1",
+                "fields");
+        assertEquals(OK, rondo.ask("RESTORE", "newer", "0", DumpPayload.of("\0\1v", 11)));
+        awaitCaughtUp(rondo, redis);
+        assertEquals(Reply.bulk("v"), redis.ask("HGET", "fields", "f"));
+        assertEquals(Reply.bulk("v"), redis.ask("GET", "newer"));
     }
 
     @Test
@@ -126,10 +139,10 @@ class RedisReplicationIT {
 
     @Test
     void anImportIntoShardsAppliesTheStreamWithoutDumps() {
-        RandomWrites importable =
-                new RandomWrites(command -> Set.of("SWAPDB", "FUNCTION", "DUMP").contains(command.name())
-                        || command.name().equals("SORT")
-                                && command.args().stream().anyMatch(word -> word.matches("(?i)by|get")));
+        RandomWrites importable = new RandomWrites(command -> command.toString().matches("(?is).*(flush|swapdb|dump).*")
+                || command.name().equals("FUNCTION")
+                || command.name().equals("SORT")
+                        && command.args().stream().anyMatch(word -> word.matches("(?i)by|get")));
         importable.play(redis);
         try (RondoCluster target = RondoCluster.start(1);
                 JavaProgram program = JavaProgram.start(

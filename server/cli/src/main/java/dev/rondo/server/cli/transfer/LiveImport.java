@@ -64,7 +64,7 @@ final class LiveImport implements AutoCloseable {
 
             try {
                 PrimaryImport primary =
-                        new PrimaryImport(source.at(address), cluster, target, stream, primaries.size());
+                        new PrimaryImport(source.at(address), cluster != null, target, stream, primaries.size());
                 primaries.add(primary);
                 long bytes = primary.copyAll();
                 out.printf(

@@ -39,7 +39,7 @@ final class PrimaryImport implements AutoCloseable {
     private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=(\\d+)");
 
     private final Remote source;
-    private final @Nullable UnifiedJedis cluster; // null if the server is in none
+    private final boolean isInCluster;
     private final KeyCopier target;
     private final StreamImport stream;
     private final int shard;
@@ -48,13 +48,12 @@ final class PrimaryImport implements AutoCloseable {
     private final Map<Integer, RedisClient> databases = new HashMap<>();
 
     /**
-     * @param cluster a client of the cluster that the server belongs to; null if it is in none
      * @param shard the number of the server among the primaries. Only the functions of the first one are copied
      */
-    PrimaryImport(Remote source, @Nullable UnifiedJedis cluster, KeyCopier target, StreamImport stream, int shard)
+    PrimaryImport(Remote source, boolean isInCluster, KeyCopier target, StreamImport stream, int shard)
             throws IOException {
         this.source = source;
-        this.cluster = cluster;
+        this.isInCluster = isInCluster;
         this.target = target;
         this.stream = stream;
         this.shard = shard;
@@ -81,7 +80,7 @@ final class PrimaryImport implements AutoCloseable {
         for (List<SourceCommand> rest = nextIfAny(); rest != null; rest = nextIfAny()) {
             stream.apply(shard, rest);
         }
-        PrimaryImport next = new PrimaryImport(successor, cluster, target, stream, shard);
+        PrimaryImport next = new PrimaryImport(successor, isInCluster, target, stream, shard);
         try {
             if (!next.connect(link.position())) {
                 throw new IOException("this node took over, but lacks a part of the changes before the failover");
@@ -179,7 +178,7 @@ final class PrimaryImport implements AutoCloseable {
         String state = from(0).info("replication");
         if (!state.contains("role:master")) { // it could lack writes, and a cluster's replica serves no keys
             throw new IOException(
-                    cluster == null
+                    !isInCluster
                             ? "the source is a replica; name its primary"
                             : "this node is no primary any more, after a failover");
         }
@@ -205,13 +204,14 @@ final class PrimaryImport implements AutoCloseable {
             int number = Integer.parseInt(existing.group(1));
             keys += Long.parseLong(existing.group(2));
             target.database(number);
-            findMissing(from(number), found);
+            try (UnifiedJedis owner = !isInCluster ? source.server(number) : source.cluster(number)) {
+                findMissing(from(number), owner, found);
+            }
         }
         return keys;
     }
 
-    private void findMissing(RedisClient client, Consumer<byte[]> found) {
-        UnifiedJedis owner = cluster == null ? client : cluster;
+    private void findMissing(RedisClient client, UnifiedJedis owner, Consumer<byte[]> found) {
         byte[] cursor = ScanParams.SCAN_POINTER_START_BINARY;
         do {
             ScanResult<byte[]> page = client.scan(cursor, new ScanParams().count(PAGE));

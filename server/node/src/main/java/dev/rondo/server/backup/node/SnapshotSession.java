@@ -205,6 +205,9 @@ final class SnapshotSession implements SnapshotLink {
             throw new UnavailableException("a script or transaction keeps a slot");
         }
         snapshot = taken;
+        if (databases.isInFullSync()) {
+            throw new UnavailableException("REPLICAOF has not loaded all keys of its source yet");
+        }
         if (owner.isInDoubt()) {
             throw new UnavailableException("other nodes may have replaced this one");
         }

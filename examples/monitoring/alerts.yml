@@ -83,7 +83,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.node }} is {{ $value }} s behind {{ $labels.instance }}"
-          description: "This much of the latest writes would be lost with {{ $labels.instance }}."
+          description: "This much of the latest writes could be lost with {{ $labels.instance }}."
 
       # ---- a limit is near ----
       - alert: RondoMemoryNearlyFull

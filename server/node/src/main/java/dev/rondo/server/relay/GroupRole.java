@@ -163,7 +163,11 @@ public final class GroupRole {
         return group.members().stream()
                 .filter(each -> each.isUp() && !isSelf(each))
                 .map(each -> new ReplicaStatus(
-                        each.member().host(), readPort(each.member()), each.isInSync(), each.offset(), 0))
+                        each.member().host(),
+                        readPort(each.member()),
+                        each.isInSync(),
+                        each.offset(),
+                        each.lagSeconds()))
                 .toList();
     }
 }

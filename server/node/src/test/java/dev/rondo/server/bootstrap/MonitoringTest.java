@@ -143,6 +143,22 @@ class MonitoringTest {
         });
     }
 
+    @Test
+    void thePrimaryOfAGroupShowsTheLagOfItsReplica() {
+        int port = PlainNode.freePort();
+        int busPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;
+        int otherBusPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;
+        String seed = "127.0.0.1:" + busPort;
+        try (PlainNode primary = new PlainNode("cluster-port", "" + busPort, "join", seed, "metrics-port", "" + port)) {
+            await().until(() -> get(port, "/ready").statusCode() == 200);
+            assertEquals("OK", primary.connect().call("SET", "k", "v"));
+            try (PlainNode replica = new PlainNode("cluster-port", "" + otherBusPort, "join", seed)) {
+                String lag = "rondo_replication_lag_seconds{node=\"127.0.0.1:" + replica.port() + "\"} 0.0";
+                await().until(() -> has(get(port, "/metrics").body(), lag));
+            }
+        }
+    }
+
     private String metricsOfAGroup() {
         int port = PlainNode.freePort();
         int busPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;

@@ -53,6 +53,7 @@ final class ReplicatedGroup implements Group {
     private final PrimarySwitch primarySwitch = new PrimarySwitch(this::transfer);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<NodeId, ReplicaStatus> replicas = new ConcurrentHashMap<>();
+    private final OffsetHistory offsets = new OffsetHistory();
     private volatile int sentinelPort;
 
     /** The last report of a primary. It outlasts that primary. */
@@ -113,7 +114,9 @@ final class ReplicatedGroup implements Group {
                 ReplicaStatus own = replicas.getOrDefault(id, ReplicaStatus.getDefaultInstance());
                 boolean isVoter = known.voters().contains(node);
                 boolean isInSync = known.inSync().contains(node) && loaded.contains(node);
-                members.add(new GroupMember(member, own.getSentinelPort(), isVoter, isUp, isInSync, own.getOffset()));
+                long lagSeconds = offsets.lagSeconds(own.getOffset(), System.nanoTime());
+                members.add(new GroupMember(
+                        member, own.getSentinelPort(), isVoter, isUp, isInSync, own.getOffset(), lagSeconds));
             }
         });
         return members;
@@ -152,6 +155,11 @@ final class ReplicatedGroup implements Group {
 
     /** This node's part of its next heartbeat. */
     ReplicaStatus report(long offset) {
+        if (isPrimary()) {
+            offsets.sample(offset, System.nanoTime());
+        } else {
+            offsets.clear();
+        }
         ReplicaStatus own = ReplicaStatus.newBuilder()
                 .setSentinelPort(sentinelPort)
                 .setOffset(offset)
@@ -281,5 +289,19 @@ final class ReplicatedGroup implements Group {
                         "Voting nodes of a replicated server",
                         status.voters().size())
                 .gauge("rondo_group_replicas_in_sync", "Replicas that could become its primary now", inSyncReplicas());
+        if (isPrimary()) {
+            metrics.gauges(
+                    "rondo_replication_lag_seconds",
+                    "Age of the oldest change that a replica has not applied",
+                    this::addLags);
+        }
+    }
+
+    private void addLags(Metrics.Values values) {
+        for (GroupMember each : members()) {
+            if (each.isUp() && !each.member().id().equals(self.id())) {
+                values.add(each.lagSeconds(), "node", each.member().address());
+            }
+        }
     }
 }

@@ -19,7 +19,7 @@ class SentinelViewTest {
     private static GroupMember node(int number, boolean isUp) {
         NodeId id = new NodeId(Integer.toString(number).repeat(40));
         return new GroupMember(
-                new Member(id, 1, "h" + number, 6379, 0, 6380, 16379, "", 1), 26379, true, isUp, isUp, 0);
+                new Member(id, 1, "h" + number, 6379, 0, 6380, 16379, "", 1), 26379, true, isUp, isUp, 0, 0);
     }
 
     /** The view of node 3. The epoch is the number of the primary. */

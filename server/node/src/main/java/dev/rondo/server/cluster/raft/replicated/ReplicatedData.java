@@ -19,6 +19,7 @@ import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.persistence.snapshot.KeyspaceFile;
 import dev.rondo.server.persistence.snapshot.LoadException;
@@ -176,6 +177,19 @@ public final class ReplicatedData implements GroupData {
         text.field("raft_writes_rolled_back", machine.droppedRecords());
         text.field("raft_keys_to_roll_back", log.dirtyKeys().size());
         text.field("raft_checkpoints_loaded", machine.loads());
+    }
+
+    @Override
+    public void addTo(Metrics metrics) {
+        metrics.counter(
+                        "rondo_raft_writes_rolled_back",
+                        "Writes that this node took back as a deposed primary",
+                        machine.droppedRecords())
+                .gauge(
+                        "rondo_raft_keys_to_roll_back",
+                        "Keys that it must still fetch from the new primary",
+                        log.dirtyKeys().size())
+                .counter("rondo_raft_checkpoints_loaded", "Times that this node loaded all keys", machine.loads());
     }
 
     @Override

@@ -69,7 +69,7 @@ final class Subcommands {
         };
     }
 
-    /** Returns the keys of any command with data. */
+    /** The commands on data. The import needs them to find the keys of a write. */
     private static CommandTable dataCommands() {
         return new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
     }

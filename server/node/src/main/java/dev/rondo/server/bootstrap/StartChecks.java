@@ -34,10 +34,10 @@ final class StartChecks {
         checkCommits(config);
         checkStorage(config);
         if (config.get(Config.GATEWAY_PORT) > 0 && config.form() != Form.SHARDED) {
-            throw new StartException("--gateway-port: a server without a cluster needs no gateway; clients use --port");
+            throw new StartException("--gateway-port: a server without shards needs no gateway; clients use --port");
         }
         if (config.get(Config.REPLICA_PORT) > 0 && config.form() == Form.SINGLE) {
-            throw new StartException("--replica-port: a server without a cluster has no copies of other nodes' slots");
+            throw new StartException("--replica-port: a single server has no replicas; add --join");
         }
         if (config.get(Config.SENTINEL_PORT) > 0 && config.form() != Form.REPLICATED) {
             throw new StartException(

@@ -395,7 +395,7 @@ public final class Config {
 
     // ---- persistence ----
 
-    /** Pairs of seconds and changes that start a snapshot. Only without a cluster. */
+    /** Pairs of seconds and changes that start a snapshot. Only for a single server. */
     public static final Directive<SavePoints> SAVE =
             add(ofNode("save", SavePoints.OF_REDIS, SavePoints.parser()).with(Trait.ADDS_UP));
     /** Name of the snapshot in the data folder. */

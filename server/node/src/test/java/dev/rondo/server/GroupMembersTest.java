@@ -60,6 +60,24 @@ class GroupMembersTest {
             awaitThreeVoters(nodes);
             assertEquals("in the AOF", nodes.ask(2, "FCALL", "read", "0"));
             assertEquals(List.of("maxmemory", "90000000"), nodes.ask(2, "CONFIG", "GET", "maxmemory"));
+            assertALoneNodeHidesItsCheckpoint(nodes);
+        }
+    }
+
+    private static void assertALoneNodeHidesItsCheckpoint(RestartingNodes nodes) {
+        nodes.killAll();
+        int replicaPort = PlainNode.freePort();
+        nodes.configure("replica-port " + replicaPort);
+        nodes.start(0);
+        try (WireClient reader = WireClient.to(replicaPort)) {
+            eventually(() -> reader.call("PING").equals("PONG"));
+            reader.call("SELECT", "3");
+            for (String read : List.of("GET k", "DBSIZE", "SCAN 0", "EVAL_RO return 0")) {
+                assertEquals(new WireClient.Err(Errors.LOADING), reader.call(read.split(" ")), read);
+            }
+            nodes.configure("replica-port 0");
+            nodes.start(1, 2);
+            eventually(() -> "in the AOF".equals(reader.call("GET", "k")));
         }
     }
 

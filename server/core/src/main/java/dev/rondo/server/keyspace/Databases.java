@@ -28,6 +28,7 @@ public final class Databases {
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
     private volatile GroupRole groupRole = GroupRole.NONE;
+    private volatile boolean isReplaying;
     private volatile String source = "";
     private volatile @Nullable LongPredicate isAgreed; // null if the clock of this node decides alone
 
@@ -100,6 +101,15 @@ public final class Databases {
     public boolean isReplica() {
         GroupRole role = groupRole;
         return role == GroupRole.REPLICA || role == GroupRole.LOADING;
+    }
+
+    /** Whether the keys come from a checkpoint, and still lack the log after it. They can then be of any age. */
+    public boolean isReplaying() {
+        return isReplaying;
+    }
+
+    public void replaying(boolean yes) {
+        isReplaying = yes;
     }
 
     /** The Redis server that the keys follow, with the position in its stream; empty if there is none. */

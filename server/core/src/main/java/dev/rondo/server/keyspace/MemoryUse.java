@@ -231,6 +231,10 @@ public final class MemoryUse implements MemoryBudget {
         heapBytes = bytes;
     }
 
+    public long heapBytes() {
+        return heapBytes;
+    }
+
     /** How many more bytes can be stored before the heap is full, regardless of the configured limit. */
     public long heapRoomBytes() {
         return heapBytes - storedBytes();

@@ -178,7 +178,8 @@ final class Admission {
 
     /** The error for a request while the node loads its keys, or can't save them; null if the request may run. */
     @Nullable String refusalOfStorage(Client client, CommandSpec spec, byte[][] arguments) {
-        if (databases.isInFullSync() && (spec.hasKeys() || spec.isWholeKeyspace() || execution.isExec(spec))) {
+        if ((databases.isInFullSync() || databases.isReplaying())
+                && (spec.hasKeys() || spec.isWholeKeyspace() || execution.isExec(spec))) {
             return Errors.LOADING;
         }
         if (storage.isHealthy()) {

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class InfoAggregator {
     private static final Set<String> SUMMED =
-            Set.of("Clients", "Memory", "Stats", "CPU", "Modules", "Commandstats", "Errorstats", "Keyspace", "Gateway");
+            Set.of("Clients", "Memory", "Stats", "CPU", "Modules", "Commandstats", "Errorstats", "Gateway");
     /** Fields that get the largest value: maxima, ratios, durations, and numbers of things that all nodes share. */
     private static final Pattern LARGEST =
             Pattern.compile("client_recent_max_.*|.*_(perc|ratio|usec)|current_.*_time|number_of_.*");
@@ -75,6 +76,12 @@ final class InfoAggregator {
     private static Map<String, String> section(String title, List<Map<String, String>> nodes) {
         if (title.equals("Cluster")) {
             return Map.of("cluster_enabled", "0");
+        }
+        if (title.equals("Keyspace")) { // db2 comes before db10
+            Map<String, String> databases =
+                    new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(Comparator.naturalOrder()));
+            databases.putAll(combine(nodes));
+            return databases;
         }
         if (SUMMED.contains(title)) {
             Map<String, String> sums = combine(nodes);

@@ -16,6 +16,7 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -222,7 +223,7 @@ public final class Following implements AutoCloseable {
     }
 
     /** Writes INFO replication, if this server follows another one. Returns whether it does. */
-    boolean writeInfo(InfoText text) {
+    boolean writeInfo(InfoText text, long groupOffset, List<ReplicaStatus> members) {
         SourceSession.State state = state();
         Source source = source();
         if (source == null) {
@@ -248,8 +249,12 @@ public final class Following implements AutoCloseable {
                 .field("master_link_failures", failures.count())
                 .field("slave_priority", 0) // the sentinels of the source must not promote this server
                 .field("slave_read_only", true)
-                .field("replica_announced", false)
-                .field("connected_slaves", 0);
+                .field("replica_announced", false);
+        PrimaryRole.writeReplicas(
+                text,
+                members.stream()
+                        .map(member -> member.movedBy(offset - groupOffset))
+                        .toList());
         PrimaryRole.writeStream(text, false, source.position().replicationId(), offset);
         return true;
     }

@@ -55,15 +55,20 @@ public final class PrimaryRole {
 
     /** Writes INFO replication. The members are the other nodes of the group. */
     public void writeInfo(InfoText text, long groupOffset, List<ReplicaStatus> members, boolean isSwitching) {
-        if (following.writeInfo(text)) {
+        if (following.writeInfo(text, groupOffset, members)) {
             return;
         }
         Replicas replicas = withRedisReplicas(groupOffset, members);
-        text.field("role", "master").field("connected_slaves", replicas.all.size());
-        for (int i = 0; i < replicas.all.size(); i++) {
-            text.field("slave" + i, replicas.all.get(i).infoText());
-        }
+        text.field("role", "master");
+        writeReplicas(text, replicas.all);
         writeStream(text, isSwitching, feed.replicationId(), replicas.primaryOffset);
+    }
+
+    static void writeReplicas(InfoText text, List<ReplicaStatus> replicas) {
+        text.field("connected_slaves", replicas.size());
+        for (int i = 0; i < replicas.size(); i++) {
+            text.field("slave" + i, replicas.get(i).infoText());
+        }
     }
 
     /** Writes the last fields of the section, which all roles have. */

@@ -43,6 +43,9 @@ final class Applier {
     private @Nullable Snapshot kept;
 
     private long appliedIndex;
+    /** The end of the log when the checkpoint was loaded; -1 once the state has reached it. */
+    private long replayEndIndex = -1;
+
     private final ArrayDeque<Executed> tail = new ArrayDeque<>();
     private @Nullable LeaderTerm tailTerm;
     private Object source = new Object();
@@ -192,8 +195,17 @@ final class Applier {
             apply(Records.of(commands), lastIndex);
             return false;
         }
-        appliedIndex = lastIndex;
+        appliedUpTo(lastIndex);
         return appliedIndex < group.commitIndex();
+    }
+
+    private void appliedUpTo(long index) {
+        appliedIndex = index;
+        // A new leader may have made the log shorter.
+        if (replayEndIndex >= 0 && !isStale && index >= Math.min(replayEndIndex, group.lastIndex())) {
+            replayEndIndex = -1;
+            machine.replayed(number);
+        }
     }
 
     /** Whether these are all entries that wait for the machine, and it could take more at once. */
@@ -218,7 +230,7 @@ final class Applier {
                         throw new IllegalStateException("Group " + number + " can't apply a committed entry", failure);
                     }
                     isApplying = false;
-                    appliedIndex = lastIndex;
+                    appliedUpTo(lastIndex);
                 }));
     }
 
@@ -252,7 +264,8 @@ final class Applier {
                         throw new IllegalStateException("Group " + number + " can't restore its checkpoint", failure);
                     }
                     isLoading = false;
-                    appliedIndex = loading.index();
+                    replayEndIndex = group.lastIndex();
+                    appliedUpTo(loading.index());
                     keep();
                 }));
     }

@@ -34,6 +34,9 @@ public interface StateMachine {
      */
     CompletableFuture<?> apply(int group, Iterable<byte[]> records);
 
+    /** Follows {@link #restore} when the state has caught up with the log that this node had at that time. */
+    default void replayed(int group) {}
+
     /** The state has everything that was ever committed. The machine must serve from now on. */
     void leads(int group, LeaderTerm term);
 

@@ -56,6 +56,11 @@ class ReplicatedPageIT {
             page.runCommand(backup.get(0));
             assertEquals("OK", group.primary().ask("FLUSHALL").asText());
             page.runCommand(backup.get(1));
+            // The log keeps these commands, so the recovery must know them.
+            assertEquals(
+                    "OK", group.primary().ask("REPLICAOF", "127.0.0.1", "1").asText());
+            assertTrue(group.primary().ask("INFO", "replication").asText().contains("connected_slaves:2"));
+            assertEquals("OK", group.primary().ask("REPLICAOF", "NO", "ONE").asText());
 
             String stopped = page.commands("Restart, add or remove a node").stream()
                     .filter(isWanted)

@@ -4,7 +4,9 @@ import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.cluster.raft.replicated.ReplicatedState;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
@@ -12,6 +14,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.psync.Following;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
@@ -26,7 +29,7 @@ import java.util.Map;
 
 /** Rebuilds all databases of a replicated server in memory, from the newest copy that can be read. */
 final class RecoveredDatabases implements RecoveredKeys {
-    private final CommandTable commands = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
+    private final CommandTable commands = loggedCommands();
     private final List<Path> unreadable = new ArrayList<>();
     private final boolean hasQuorum;
     private Databases databases = emptyDatabases();
@@ -43,6 +46,13 @@ final class RecoveredDatabases implements RecoveredKeys {
         }
         this.hasQuorum = copies.getFirst()
                 .isEveryQuorumMetBy(copies.stream().map(StoredGroup::member).toList());
+    }
+
+    /** Besides changes of keys, the log has the position in the stream of a source. */
+    private static CommandTable loggedCommands() {
+        List<CommandSpec> all = new ArrayList<>(Commands.ofData(() -> Long.MAX_VALUE));
+        all.add(CommandSpec.command("replicaof", 3).routing(Routing.ONE_NODE).runs(Following::replay));
+        return new CommandTable(all);
     }
 
     private static Databases emptyDatabases() {

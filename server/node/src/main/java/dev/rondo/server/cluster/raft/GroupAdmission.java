@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,6 +25,7 @@ final class GroupAdmission {
     private final long self;
     private final Keyspace keyspace;
     private final Map<Integer, SyncBudget.Reservation> reservations = new HashMap<>();
+    private volatile @Nullable String refusal;
 
     GroupAdmission(long self, Keyspace keyspace) {
         this.self = self;
@@ -53,14 +55,25 @@ final class GroupAdmission {
         return admitted;
     }
 
-    /** Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys. */
+    /**
+     * Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys. Only the
+     * heap counts: a group above its maxmemory needs replicas too.
+     */
     long admitAllKeys(GroupStatus status) {
-        long roomBytes = keyspace.memory().toleratedBytes();
+        long roomBytes = MemoryUse.withTolerance(Math.max(1, keyspace.memory().heapBytes()));
         if (status.has(self) || status.bytes() <= roomBytes) {
+            refusal = null;
             return status.isKnown() ? 1 : 0;
         }
-        refusals.happened("the keys take " + status.bytes() + " bytes, and there is room for " + roomBytes);
+        String reason = "the keys take " + status.bytes() + " bytes, and its heap has room for " + roomBytes;
+        refusal = "The node can't become a replica: " + reason + ".";
+        refusals.happened(reason);
         return 0;
+    }
+
+    /** Why {@link #admitAllKeys} refuses, as a sentence; null if it does not. Any thread may ask. */
+    @Nullable String refusal() {
+        return refusal;
     }
 
     private void reserve(int group, long missingBytes, boolean isRefill) {

@@ -118,6 +118,11 @@ final class PlanGossip {
         return last == null || (last.status.getAdmitted() >>> group & 1) != 0;
     }
 
+    /** Why this node has no room for the keys of a replicated server, as a sentence; null if it has. */
+    @Nullable String admissionRefusal() {
+        return admission.refusal();
+    }
+
     /** Whether a voter of the group lags and is not gone, so that it will ask for the entries that it has missed. */
     boolean awaitsVoter(int group) {
         return (awaitingGroups >>> group & 1) != 0;

@@ -296,6 +296,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (running != null && running.isDiskFailing() && served.any() < 0) { // it has given its leaderships away
             return "The disk is full or failing: the checkpoints of the Raft groups can't be written.";
         }
+        String refusal = plans.admissionRefusal();
+        if (refusal != null) {
+            return refusal;
+        }
         return clock.isAgreed(clock.nowMs()) ? null : "The clocks of the nodes do not agree on the time.";
     }
 

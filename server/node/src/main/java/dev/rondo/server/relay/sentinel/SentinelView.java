@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,15 +38,25 @@ record SentinelView(
     record Event(String channel, String message) {}
 
     List<GroupMember> replicas() {
-        return members.stream()
+        return current()
                 .filter(each -> primary == null || !each.member().id().equals(primary.id()))
                 .toList();
     }
 
     List<GroupMember> otherSentinels() {
-        return members.stream()
+        return current()
                 .filter(each -> each.sentinelPort() > 0 && !each.member().id().equals(self))
                 .toList();
+    }
+
+    /** Clients know a node by its address. So a lost node is left out once a new one runs there. */
+    private Stream<GroupMember> current() {
+        List<String> running = members.stream()
+                .filter(GroupMember::isUp)
+                .map(each -> each.member().address())
+                .toList();
+        return members.stream()
+                .filter(each -> each.isUp() || !running.contains(each.member().address()));
     }
 
     long usableVoters() {

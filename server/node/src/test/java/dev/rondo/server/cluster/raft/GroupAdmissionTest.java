@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
@@ -25,5 +26,20 @@ class GroupAdmissionTest {
         assertEquals(0b111, admission.admit(HashedPlan.of(List.of(1L, 2L)), groups));
         assertEquals(0, admission.admit(HashedPlan.of(List.of(1L)), groups));
         assertEquals(watermarkBytes, keyspace.memory().syncBudget().roomBytes(true));
+    }
+
+    @Test
+    void onlyTheHeapKeepsANodeOutOfAReplicatedServer() {
+        GroupStatus group = new GroupStatus(List.of(1L), List.of(), List.of(1L), 5000);
+        keyspace.memory().defaultLimitBytes(1000);
+        keyspace.memory().heapBytes(3200);
+        assertEquals(0, admission.admitAllKeys(group));
+        assertEquals(
+                "The node can't become a replica: the keys take 5000 bytes, and its heap has room for 3300.",
+                admission.refusal());
+
+        keyspace.memory().heapBytes(10_000);
+        assertEquals(1, admission.admitAllKeys(group));
+        assertNull(admission.refusal());
     }
 }

@@ -76,4 +76,16 @@ class SentinelViewTest {
         assertFalse(view(1, 2, 3).isCutOff());
         assertTrue(view(1, 3).isCutOff());
     }
+
+    @Test
+    void aReplacedNodeIsListedOnce() {
+        Member first = node(1, true).member();
+        Member lost = new Member(new NodeId("9".repeat(40)), 1, "h2", 6379, 0, 6380, 16379, "", 1);
+        List<GroupMember> members =
+                List.of(node(1, true), node(2, true), new GroupMember(lost, 26379, true, false, false, 0, 0));
+        SentinelView view = new SentinelView("m", first.id(), first, true, 1, 2, members);
+
+        assertEquals(List.of(node(2, true)), view.replicas());
+        assertEquals(List.of(node(2, true)), view.otherSentinels());
+    }
 }

@@ -92,6 +92,7 @@ final class KeyspaceStateMachine implements StateMachine {
     private void load(Snapshot checkpoint) {
         Path file = parts.checkpoints().file(GROUP, checkpoint);
         loads.increment();
+        parts.databases().replaying(true);
         try {
             state.load(checkpoint.index() == 0 ? null : file, parts.clock().nowMs());
         } catch (IOException e) {
@@ -112,6 +113,11 @@ final class KeyspaceStateMachine implements StateMachine {
                 }
             }
         });
+    }
+
+    @Override
+    public void replayed(int group) {
+        parts.databases().replaying(false);
     }
 
     @Override
@@ -153,6 +159,7 @@ final class KeyspaceStateMachine implements StateMachine {
     public void leads(int group, LeaderTerm term) {
         leader = null;
         parts.clock().leads();
+        replayed(group);
         leadsWithDirtyKeys = !log.lead(term);
         if (!leadsWithDirtyKeys) {
             parts.served().begin(group, term);

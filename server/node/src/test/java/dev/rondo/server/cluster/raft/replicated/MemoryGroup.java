@@ -130,6 +130,7 @@ final class MemoryGroup {
         Node primary = primary();
         until(() -> nodes.stream()
                 .allMatch(node -> node.data.loaded() != 0 && node.data.offset() == primary.data.offset()));
+        until(() -> nodes.stream().noneMatch(node -> node.databases.isReplaying()));
         nodes.forEach(node -> assertEquals(primary.contents(), node.contents()));
     }
 

@@ -175,6 +175,19 @@ class WaitingForScriptsTest {
     }
 
     @Test
+    void aPipelineRunsAfterAResetUpToTheFirstCommandThatBlocks() {
+        WireClient busy = moved(LONG);
+        long before = connected();
+        WireClient client = node.connect();
+        client.sendTogether("PING", "APPEND k a", "EVAL return 0", "APPEND k b", "BLPOP list 0", "APPEND k c");
+        assertEquals("PONG", client.read());
+        client.reset();
+        assertEquals(1L, busy.readPatiently());
+        await().until(() -> connected() == before);
+        assertEquals("ab", admin.call("GET", "k"));
+    }
+
+    @Test
     void aConnectionThatIsResetDuringTheWaitEndsWithTheWait() throws IOException {
         WireClient endless = moved(ENDLESS);
         long before = connected();

@@ -212,6 +212,15 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         return wait instanceof BlockedClient blocked ? blocked.claim() : wait != null;
     }
 
+    /**
+     * A node closes its link to give the requests up. A client that has stopped reading can leave a gigabyte of
+     * requests, and no output limit would end their work.
+     */
+    @Override
+    public boolean finishesPipelines(Connection connection) {
+        return !connection.isFromNode() && !connection.waitsForClient();
+    }
+
     @Override
     public void closed(Connection connection) {
         Client client = (Client) connection.session();

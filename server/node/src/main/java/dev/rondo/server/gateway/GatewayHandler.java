@@ -124,7 +124,7 @@ final class GatewayHandler implements RequestHandler {
     }
 
     @Override
-    public boolean finishesPipelines() {
+    public boolean finishesPipelines(Connection connection) {
         return true;
     }
 

@@ -33,6 +33,7 @@ final class ClientInput {
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
     private volatile long waitingGrewAtNs = System.nanoTime();
+    private volatile boolean waitsForClient;
     private boolean isContinuationDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
     private boolean hasEnded; // whether the client has closed its side
@@ -103,6 +104,9 @@ final class ClientInput {
 
     /** Starts or stops reading from the socket, as the present state requires. */
     void updateReading() {
+        if (waitsForClient != output.isSocketFull() && channel.isActive()) {
+            waitsForClient = output.isSocketFull();
+        }
         boolean read;
         if (connection.isClosing()) {
             read = !hasEnded; // the input is dropped, but the client may take its last replies only after writing it
@@ -112,6 +116,11 @@ final class ClientInput {
         if (channel.config().isAutoRead() != read && channel.isActive()) {
             channel.config().setAutoRead(read);
         }
+    }
+
+    /** Whether the socket was full when it was last seen open. Any thread may call it. */
+    boolean waitsForClient() {
+        return waitsForClient;
     }
 
     /** Whether no request may be processed now. */

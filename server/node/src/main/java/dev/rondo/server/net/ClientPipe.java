@@ -97,7 +97,7 @@ public final class ClientPipe {
             CompletableFuture<ClientPipe> result) {
         if (!link.isActive()) {
             result.completeExceptionally(new IOException("it has closed the connection"));
-        } else if (!connection.isServed() || !isWanted.getAsBoolean()) {
+        } else if (!connection.isServed() || !connection.isSocketOpen() || !isWanted.getAsBoolean()) {
             link.close();
             result.cancel(false);
         } else if (connection.hasHeldOutput()) { // the replies to earlier requests come first

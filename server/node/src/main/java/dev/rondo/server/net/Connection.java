@@ -231,7 +231,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         if (session == null) {
             return;
         }
-        if (isAborted || !worker.handler.finishesPipelines() || ctx.executor().isShuttingDown()) {
+        if (isAborted
+                || !worker.handler.finishesPipelines(this)
+                || ctx.executor().isShuttingDown()) {
             end();
         } else {
             phase = Phase.ORPHANED;
@@ -718,10 +720,19 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         context.channel().closeFuture().addListener(closed -> action.run());
     }
 
+    /** Any thread may call it. */
+    public boolean isSocketOpen() {
+        return context.channel().isActive();
+    }
+
+    /** Whether requests wait until the client takes its replies. The answer stays when the socket closes. */
+    public boolean waitsForClient() {
+        return input.waitsForClient();
+    }
+
     /** Whether the socket is open, or the last requests {@linkplain RequestHandler#finishesPipelines still run}. */
     public boolean isOpen() {
-        return phase != Phase.ENDED
-                && (context.channel().isActive() || !isAborted && worker.handler.finishesPipelines());
+        return phase != Phase.ENDED && (isSocketOpen() || !isAborted && worker.handler.finishesPipelines(this));
     }
 
     @Override

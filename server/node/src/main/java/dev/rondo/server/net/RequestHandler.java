@@ -52,9 +52,9 @@ public interface RequestHandler {
 
     /**
      * Whether the requests that were read still run after their client has broken the connection. Redis has run them
-     * by then, but a handler that waits for other nodes has not.
+     * by then, but a handler that waits for a script or for other nodes has not. Any thread may call it.
      */
-    default boolean finishesPipelines() {
+    default boolean finishesPipelines(Connection connection) {
         return false;
     }
 

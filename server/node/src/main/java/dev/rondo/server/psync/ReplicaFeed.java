@@ -214,7 +214,7 @@ public final class ReplicaFeed {
                 snapshotOffset = offset;
                 encoder.selectAgain();
                 attached.add(this);
-                if (syncTerm == 0 || databases.isReadOnly() || !connection.isOpen()) {
+                if (syncTerm == 0 || databases.isReadOnly() || !connection.isSocketOpen()) {
                     drop("its full sync could not begin");
                 }
             }
@@ -245,7 +245,7 @@ public final class ReplicaFeed {
 
         void drop(String reason) {
             attached.remove(this);
-            if (connection.isOpen()) {
+            if (connection.isSocketOpen()) {
                 connection.close();
                 drops.happened(connection.remoteAddress() + ", " + reason);
             }

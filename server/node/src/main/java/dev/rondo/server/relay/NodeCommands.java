@@ -118,8 +118,10 @@ final class NodeCommands implements Detour {
         ClientPipe.open(client.connection(), node, request, () -> true).whenComplete((pipe, failure) -> {
             if (pipe != null) {
                 epoch.add(pipe, id);
-            } else {
+            } else if (client.connection().isSocketOpen()) {
                 refuse(client, failure);
+            } else { // the rest of its pipeline was meant for the other node
+                client.connection().close();
             }
         });
     }

@@ -51,7 +51,7 @@ final class PrimaryWait {
             return;
         }
         Epoch epoch = router.epoch();
-        if (connection.isFinishing()) {
+        if (connection.isFinishing() || !connection.isSocketOpen()) {
             connection.giveUpRequest();
             connection.dismiss();
         } else if ((router.serves(epoch) || router.isWaitOver(epoch, sinceNs)) && attach.test(epoch)) {
@@ -75,9 +75,10 @@ final class PrimaryWait {
         ChannelOpener node = router.transport()
                 .relayTo(
                         Identity.of(primary), RelayedClient.headerOf(connection).build());
-        ClientPipe.open(connection, node, request, () -> !isOver && router.epoch() == epoch)
+        // The turn ends with the handshake. The pipe may wait much longer, for a client that does not read.
+        ChannelOpener inTurn = node.whenDone(epoch::endDial);
+        ClientPipe.open(connection, inTurn, request, () -> !isOver && router.epoch() == epoch)
                 .whenComplete((pipe, failure) -> {
-                    epoch.endDial(failure);
                     if (pipe != null) {
                         epoch.add(pipe, primary.id());
                     } else if (dialing == epoch) {

@@ -147,6 +147,11 @@ final class RelayHandler implements RequestHandler {
     }
 
     @Override
+    public boolean finishesPipelines(Connection connection) {
+        return dispatcher.finishesPipelines(connection);
+    }
+
+    @Override
     public boolean abandon(Connection connection) {
         return dispatcher.abandon(connection);
     }

@@ -17,6 +17,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.Routing.RequestPolicy;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +102,8 @@ class GatewayScopeTest {
 
     private static String shortestRequest(CommandSpec spec) {
         String name = spec.fullName().replace('|', ' ');
-        return name + " 0".repeat(Math.abs(spec.arity()) - words(name).length);
+        int arguments = Math.abs(spec.arity()) - words(name).length;
+        return name + " 0".repeat(spec.isOnShardChannels() ? Math.max(1, arguments) : arguments);
     }
 
     @Test
@@ -236,6 +238,13 @@ class GatewayScopeTest {
     }
 
     @Test
+    void aLibraryCanEndAllKindsOfSubscriptions() {
+        for (String command : List.of("unsubscribe", "punsubscribe", "sunsubscribe")) {
+            assertEquals(Arrays.asList(command, null, 0L), client.call(command));
+        }
+    }
+
+    @Test
     void clientListAndKillReachAllClientsButNoLinks() {
         Object id = other.call("CLIENT", "ID");
         String list = (String) client.call("CLIENT", "LIST");
@@ -334,6 +343,15 @@ class GatewayScopeTest {
         transaction(client, "GET " + far, "SELECT 99");
         assertEquals("OK", inScript("1 " + far, "SELECT 3"));
         assertEquals("2", client.call("GET", far));
+    }
+
+    @Test
+    void aPipelineFollowsTheSelectOfAWatchedTransaction() {
+        List<String> commands = List.of("WATCH " + far, "MULTI", "SELECT 2", "EXEC", "SET " + near + " 2");
+        pipeline(client, commands);
+        commands.forEach(command -> client.read());
+        assertEquals("2", client.call("GET", near));
+        assertNull(other.call("GET", near));
     }
 
     @Test

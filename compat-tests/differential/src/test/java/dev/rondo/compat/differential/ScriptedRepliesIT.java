@@ -425,7 +425,6 @@ class ScriptedRepliesIT {
                 a> REPLICAOF NO ONE
                 a> FAILOVER
                 a> FAILOVER ABORT
-                a> SELECT 1
                 a> SWAPDB 0 1
                 """;
         try (ServerProcess redis = RedisServers.clusterOfOne();

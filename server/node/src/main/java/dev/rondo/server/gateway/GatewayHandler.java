@@ -263,6 +263,9 @@ final class GatewayHandler implements RequestHandler {
         if (client.isInTransaction() && route != Route.EXEC && route != Route.WATCH && route != Route.UNWATCH) {
             return spec.isNotQueued() || spec.needsOnlyOneNode() ? Route.LOCAL : Route.UNSUPPORTED;
         }
+        if (spec.isOnShardChannels() && arguments.length == 1) {
+            return Route.LOCAL; // libraries end all kinds of subscriptions before they reuse a connection
+        }
         if (route == Route.ALL_NODES && router.sharesState() && spec.isClusterWide(arguments)) {
             return Route.LOCAL; // each part would be a change of its own, and a late one would undo newer changes
         }

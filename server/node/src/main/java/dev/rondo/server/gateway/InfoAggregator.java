@@ -110,10 +110,11 @@ final class InfoAggregator {
                 .flatMap(node -> Stream.ofNullable(node.get(name)))
                 .toList();
         String weight = WEIGHTS.get(name);
-        if (name.endsWith(HUMAN)) {
+        boolean hasParts = values.stream().anyMatch(value -> value.contains("="));
+        if (name.endsWith(HUMAN) && !hasParts) { // a script can give an error any name
             return InfoText.human(
                     number(combine(name.replace(HUMAN, ""), nodes)).longValue());
-        } else if (values.stream().anyMatch(value -> value.contains("="))) {
+        } else if (hasParts) {
             return combine(values.stream().map(value -> fields(value, ",", '=')).toList()).entrySet().stream()
                     .map(part -> part.getKey() + "=" + part.getValue())
                     .collect(Collectors.joining(","));

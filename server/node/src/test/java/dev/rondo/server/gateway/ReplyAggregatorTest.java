@@ -93,6 +93,7 @@ class ReplyAggregatorTest {
                 "Memory | maxmemory:5 peak_perc:9.00% | maxmemory:0 peak_perc:10.00% | maxmemory:0 peak_perc:10.00%",
                 "Commandstats | a:calls=1,usec_per_call=8.00 | a:calls=3,usec_per_call=0.00 | a:calls=4,usec_per_call=2.00",
                 "Keyspace | db0:keys=1 | db0:keys=2 db1:keys=4 | db0:keys=3 db1:keys=4",
+                "Errorstats | e:count=1 | e_human:count=2 | e:count=1 e_human:count=2",
                 "Novelty | things:1 | things:2 | things:1 novelty_scope:node"
             })
     void aSectionOfInfoCoversAllNodesOrSaysThatItDoesNot(String title, String own, String other, String merged) {

@@ -41,6 +41,8 @@ public final class RaftGroup {
     private HardState writtenHardState;
     /** The newest term that is on disk. */
     private long storedTerm;
+    /** The highest commit index that a leader has sent with entries. The log may not reach it yet. */
+    private long heardCommitIndex;
 
     private Role role = Role.FOLLOWER;
     private @Nullable MemberId leader;
@@ -152,6 +154,11 @@ public final class RaftGroup {
     /** The end of the log. */
     public long lastIndex() {
         return log.lastIndex();
+    }
+
+    /** The end of the log, or of the committed entries that this member has heard of and still lacks. */
+    public long knownLastIndex() {
+        return Math.max(log.lastIndex(), heardCommitIndex);
     }
 
     /** The approximate memory use of the entries that were not removed by {@link #cutLog} or {@link #evict}. */
@@ -563,6 +570,7 @@ public final class RaftGroup {
     }
 
     private void append(Message.AppendRequest request) {
+        heardCommitIndex = Math.max(heardCommitIndex, request.commitIndex());
         Position previous = request.previous();
         if (!log.has(previous) && rules.contains(Rule.CHECK_PREVIOUS_ENTRY)) {
             outbox.sendWhenStored(new Message.AppendRejected(

@@ -202,7 +202,7 @@ final class Applier {
     private void appliedUpTo(long index) {
         appliedIndex = index;
         // A new leader may have made the log shorter.
-        if (replayEndIndex >= 0 && !isStale && index >= Math.min(replayEndIndex, group.lastIndex())) {
+        if (replayEndIndex >= 0 && !isStale && index >= Math.min(replayEndIndex, group.knownLastIndex())) {
             replayEndIndex = -1;
             machine.replayed(number);
         }
@@ -264,7 +264,7 @@ final class Applier {
                         throw new IllegalStateException("Group " + number + " can't restore its checkpoint", failure);
                     }
                     isLoading = false;
-                    replayEndIndex = group.lastIndex();
+                    replayEndIndex = group.knownLastIndex();
                     appliedUpTo(loading.index());
                     keep();
                 }));

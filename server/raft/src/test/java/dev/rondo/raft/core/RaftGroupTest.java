@@ -396,4 +396,18 @@ class RaftGroupTest {
         group.restart(3);
         assertEquals(12, group.group(3).log().lastIndex());
     }
+
+    @Test
+    void aNewMemberKnowsHowMuchIsCommittedBeforeItHasAnyEntry() {
+        Schedule joining = Schedule.intact().voters(1);
+        joining.elect(1);
+        joining.propose(1);
+        joining.run(1);
+        joining.newcomer(2);
+        joining.lose(Message.Appended.class::isInstance);
+        joining.member(1).wish(leader -> leader.addLearner(Schedule.id(2)));
+        joining.run(1, 2);
+        assertEquals(0, joining.group(2).lastIndex());
+        assertEquals(2, joining.group(2).knownLastIndex());
+    }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,10 +18,12 @@ public final class SlotLocks {
     private static final int FEW = 16;
 
     private final List<Slot> slots = new ArrayList<>();
+    private final BitSet wholeDatabases = new BitSet();
     private Set<Slot> seen = new HashSet<>();
 
     public void clear() {
         slots.clear();
+        wholeDatabases.clear();
         if (!seen.isEmpty()) {
             seen = new HashSet<>(); // a set never shrinks, so clear() would stay slow after one large command
         }
@@ -30,6 +33,9 @@ public final class SlotLocks {
     public boolean add(Slot slot) {
         if (slots.size() < FEW) {
             return addInOrder(slot);
+        }
+        if (wholeDatabases.get(slot.database())) {
+            return false;
         }
         if (seen.isEmpty()) {
             seen.addAll(slots);
@@ -69,14 +75,15 @@ public final class SlotLocks {
 
     /** Adds every slot of a database. */
     public void addAll(Keyspace keyspace) {
-        boolean alone = slots.stream().noneMatch(slot -> slot.database() == keyspace.database());
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            if (alone) {
-                slots.add(keyspace.slot(i));
-            } else {
-                add(keyspace.slot(i));
-            }
+        if (wholeDatabases.get(keyspace.database())) {
+            return;
         }
+        boolean hasSingleSlots = slots.size() > wholeDatabases.cardinality() * KeySlot.SLOTS;
+        if (hasSingleSlots) {
+            slots.removeIf(slot -> slot.database() == keyspace.database());
+        }
+        wholeDatabases.set(keyspace.database());
+        slots.addAll(keyspace.slots());
     }
 
     /** The slots. They are in locking order once they are locked. */

@@ -17,7 +17,6 @@ import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.BitSet;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -34,7 +33,6 @@ final class UnitApplier {
     private final Call call;
     private final ReplyWriter reply = new ReplyWriter(1024);
     private final SlotLocks locks = new SlotLocks();
-    private final BitSet wholeDatabases = new BitSet();
 
     UnitApplier(Databases databases, Supplier<CommandTable> commands, CommandStats stats, KeyspaceLog log) {
         this.databases = databases;
@@ -51,7 +49,6 @@ final class UnitApplier {
     /** @throws IllegalStateException if an effect fails, since this node would then differ from the primary */
     void apply(LogRecord.Unit unit) {
         locks.clear();
-        wholeDatabases.clear();
         unit.effects().forEach(this::addSlots);
         locks.lock();
         try {
@@ -71,9 +68,9 @@ final class UnitApplier {
         byte[][] command = effect.command();
         CommandSpec spec = specOf(command);
         if (spec.isWholeKeyspace()) {
-            addDatabase(effect.database());
+            locks.addAll(database(effect.database()));
             for (int argument : spec.databaseArguments()) {
-                addDatabase(Arguments.toInt(command[argument]));
+                locks.addAll(database(Arguments.toInt(command[argument])));
             }
         } else if (spec.hasKeys()) {
             int other = spec.hasOtherDatabase() ? spec.otherDatabase(command) : -1;
@@ -81,13 +78,6 @@ final class UnitApplier {
                     database(effect.database()),
                     requireNonNull(spec.keys(command)),
                     other < 0 ? null : database(other));
-        }
-    }
-
-    private void addDatabase(int number) {
-        if (!wholeDatabases.get(number)) {
-            wholeDatabases.set(number);
-            locks.addAll(database(number));
         }
     }
 

@@ -309,7 +309,7 @@ final class Coordinator {
         for (AwayMember each : next.away()) {
             if (newest.state(each.member().id()) != MemberState.AWAY) {
                 LOG.info(
-                        "Node {} is away. Its slots stay assigned to it for {} s (away-timeout)",
+                        "Node {} is away. Its place is kept for {} s (away-timeout)",
                         each.member().address(),
                         next.settings().awayTimeoutMs() / 1000);
             }
@@ -317,7 +317,7 @@ final class Coordinator {
         for (AwayMember each : newest.away()) {
             if (next.state(each.member().id()) == MemberState.GONE) {
                 LOG.warn(
-                        "Node {} at {} has not returned. Other nodes take its slots, as far as they have room",
+                        "Node {} at {} has not returned. Other nodes take its place, as far as they can",
                         each.member().id(),
                         each.member().address());
             }

@@ -540,7 +540,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 leaderWaitTimeout.leaderFound(group); // perhaps the same one again, so the table need not have changed
             }
         }
-        isKnown = isKnown || groups.stream().noneMatch(List::isEmpty);
+        boolean mayBeRefused = host == null && founding.bringsData();
+        isKnown = isKnown || !mayBeRefused && groups.stream().noneMatch(List::isEmpty);
     }
 
     // ---- messages ----

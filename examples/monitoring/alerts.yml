@@ -28,7 +28,8 @@ groups:
           summary: "{{ $labels.instance }} has taken over slots without their last writes"
           description: "A primary was lost before its replicas had all changes."
       - alert: RondoDiskFails
-        expr: rondo_aof_failed == 1 or rondo_snapshot_failed == 1
+        # A node stops if it can't write its Raft log. RondoNodeDown reports that.
+        expr: rondo_aof_failed == 1 or rondo_snapshot_failed == 1 or increase(rondo_raft_checkpoints_failed_total[5m]) > 0
         for: 1m
         labels:
           severity: critical

@@ -52,15 +52,36 @@ class GroupMembersTest {
             assertIsStandalone(nodes);
             eventually(() -> keysInBackups(backups).equals(List.of(1L)));
             assertStrangersAreRefused("127.0.0.1:" + (nodes.node(0).port() + FreePorts.BUS_OFFSET));
-            assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "maxmemory", "90000000"));
+            assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "maxmemory", "1")); // a full group takes a node too
+            eventually(() -> nodes.ask(0, "SET", "more", "keys").toString().contains("OOM"));
 
             nodes.node(2).crash(0);
             Folders.delete(folder.resolve("node2"));
             nodes.start(2);
             awaitThreeVoters(nodes);
+            try (WireClient replaced = WireClient.to(nodes.node(2).port())) {
+                replaced.call("RONDO", "LOCAL");
+                replaced.call("SELECT", "3");
+                eventually(() -> "in the AOF".equals(replaced.call("GET", "k")));
+                eventually(() -> List.of("maxmemory", "1").equals(replaced.call("CONFIG", "GET", "maxmemory")));
+            }
+            assertEquals("OK", nodes.ask(2, "CONFIG", "SET", "maxmemory", "0"));
             assertEquals("in the AOF", nodes.ask(2, "FCALL", "read", "0"));
-            assertEquals(List.of("maxmemory", "90000000"), nodes.ask(2, "CONFIG", "GET", "maxmemory"));
+            assertNoBackupHasAnUncommittedWrite(nodes);
             assertALoneNodeHidesItsCheckpoint(nodes);
+        }
+    }
+
+    private static void assertNoBackupHasAnUncommittedWrite(RestartingNodes nodes) {
+        List<RondoServer> all = IntStream.range(0, 3).mapToObj(nodes::node).toList();
+        RondoServer primary =
+                all.stream().filter(node -> node.group().isPrimary()).findAny().orElseThrow();
+        try (WireClient client = WireClient.to(primary.port())) {
+            client.call("RONDO", "LOCAL");
+            all.stream().filter(node -> node != primary).forEach(node -> node.crash(0));
+            client.call("SET", "uncommitted", "write");
+            Object reply = client.call("RONDO", "SNAPSHOT", "TAKE");
+            assertTrue(reply.toString().contains("TRYAGAIN"), reply.toString());
         }
     }
 

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -302,6 +303,33 @@ class RelayTest {
         List<String> answered = List.of(direct.join().toString(), relayed.join().toString());
         assertEquals(answered, connect(primary.port()).call("MGET", "direct", "relayed"));
         waiters.forEach(RelayTest::assertEndsWithoutReply);
+        assertHas("role:slave", admin.call("INFO", "replication"));
+    }
+
+    @Test
+    void aRunningScriptPreventsASwitchAndUnreadRepliesDoNot() {
+        WireClient admin = local(primary);
+        assertEquals("OK", admin.call("CONFIG", "SET", "shutdown-timeout", "0", "busy-reply-threshold", "2000"));
+        admin.call("SETRANGE", "unread", "999999", "x");
+        WireClient deaf = connect(primary.port());
+        deaf.sendTogether(Collections.nCopies(100, "GET unread").toArray(String[]::new));
+        deaf.read();
+        WireClient runner = connect(replica.port());
+        WireClient monitor = connect(primary.port());
+        monitor.call("MONITOR");
+        runner.send("EVAL", "redis.call('ping') while true do end", "0");
+        eventually(() -> monitor.read().toString().contains("lua]"));
+
+        assertHas(
+                "still runs",
+                assertThrows(CompletionException.class, primary.group().switchPrimary()::join));
+        assertTrue(primary.group().isPrimary());
+        assertEquals("OK", admin.call("SCRIPT", "KILL"));
+        assertHas("killed", runner.read());
+
+        assertEquals("OK", admin.call("CONFIG", "SET", "shutdown-timeout", "10", "busy-reply-threshold", "5000"));
+        eventually(primary.group()::canSwitch);
+        primary.group().switchPrimary().join();
         assertHas("role:slave", admin.call("INFO", "replication"));
     }
 

@@ -65,6 +65,8 @@ public final class Call extends Invocation {
     private byte @Nullable [] hashedKey;
     private int hash; // of hashedKey
     private boolean dirty;
+    private boolean isWrite; // the whole call, also if it changes nothing
+
     private boolean explicitEffects;
     private @Nullable Slot versionSlot;
     private long version;
@@ -115,6 +117,7 @@ public final class Call extends Invocation {
         hashedKey = null;
         effectSlot = null;
         versionSlot = null;
+        isWrite = false;
         scriptEffectBytes = 0;
         changes.clear();
     }
@@ -152,6 +155,7 @@ public final class Call extends Invocation {
     @Override
     public void command(CommandSpec newSpec, byte[][] newArguments) {
         super.command(newSpec, newArguments);
+        isWrite |= newSpec.is(Flag.WRITE);
         dirty = false;
         explicitEffects = false;
         late = null;
@@ -311,6 +315,11 @@ public final class Call extends Invocation {
         commitPath.read(home);
     }
 
+    /** Lets the call count as a write, even if it runs no write command. */
+    public void markAsWrite() {
+        isWrite = true;
+    }
+
     /** Notes that a slot was taken from the present script. What the script has read there may never be committed. */
     public void lost(Slot home) {
         commitPath.lost(home);
@@ -320,6 +329,8 @@ public final class Call extends Invocation {
     public void commit() {
         if (!changes.isEmpty()) {
             changes.commit(notingClient, nowMs());
+        } else if (effectSlot != null && isWrite) {
+            commitPath.emptyWrite(effectSlot);
         } else if (effectSlot != null) {
             commitPath.read(effectSlot);
         }

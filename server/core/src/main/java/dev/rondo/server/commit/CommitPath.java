@@ -24,6 +24,11 @@ public interface CommitPath {
      */
     default void read(Slot slot) {}
 
+    /** Called instead of {@link #read} for a write that has found nothing to change. */
+    default void emptyWrite(Slot slot) {
+        read(slot);
+    }
+
     /** Called after a request has seen which keys a range of slots has, with or without changes. */
     default void readRange(int firstSlot, int lastSlot) {}
 

@@ -2,7 +2,7 @@ package dev.rondo.server.commit;
 
 import org.jspecify.annotations.Nullable;
 
-/** Tells how far the writes before some moment have got, for WAIT and WAITAOF. Thread-safe. */
+/** Tells how far the writes before some moment have got, for WAIT, WAITAOF and backups. Thread-safe. */
 public interface WriteProgress {
     /** The number of replicas that have received the writes. */
     int replicasThatReceived();
@@ -12,6 +12,9 @@ public interface WriteProgress {
 
     /** Whether this node has them on disk. */
     boolean isSyncedLocally();
+
+    /** Whether they can no longer be rolled back. */
+    boolean isCommitted();
 
     /** The log of a replicated server. */
     interface Source {

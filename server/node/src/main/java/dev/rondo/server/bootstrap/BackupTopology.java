@@ -8,6 +8,8 @@ import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.raft.replicated.ReplicatedData;
+import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.RespClient;
@@ -62,6 +64,11 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
     public boolean isReplica() {
         Group group = group();
         return group != null && !group.isPrimary();
+    }
+
+    @Override
+    public WriteProgress.@Nullable Source writes() {
+        return raft != null && raft.data() instanceof ReplicatedData data ? data.writes() : null;
     }
 
     private @Nullable Group group() {

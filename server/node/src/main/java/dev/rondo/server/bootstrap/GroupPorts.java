@@ -12,8 +12,8 @@ import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.psync.PrimaryRole;
-import dev.rondo.server.relay.GroupRole;
 import dev.rondo.server.relay.PrimaryRouter;
+import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.relay.sentinel.Sentinel;
 import dev.rondo.server.transport.Transport;
 
@@ -26,7 +26,7 @@ final class GroupPorts {
     private final Config config;
     private final Housekeeping housekeeping;
     private final PrimaryRouter router;
-    private final GroupRole role;
+    private final RoleCommands role;
 
     GroupPorts(Group group, Transport transport, Config config, Housekeeping housekeeping, PrimaryRole primaryRole) {
         this.group = group;
@@ -34,10 +34,10 @@ final class GroupPorts {
         this.config = config;
         this.housekeeping = housekeeping;
         this.router = new PrimaryRouter(group, transport, config, housekeeping);
-        this.role = new GroupRole(group, router, primaryRole);
+        this.role = new RoleCommands(group, router, primaryRole);
     }
 
-    /** See {@link GroupRole#adapt}. */
+    /** See {@link RoleCommands#adapt}. */
     CommandSpec adapt(CommandSpec spec) {
         return role.adapt(spec);
     }

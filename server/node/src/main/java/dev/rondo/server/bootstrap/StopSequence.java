@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 final class StopSequence {
     private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
-    /** How long a cluster node waits until its clients have their last replies. */
+    /** How long a cluster node waits at least until its clients have their last replies. */
     private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
 
     private static final long DRAIN_TIMEOUT_MS = 5_000;
@@ -228,12 +228,20 @@ final class StopSequence {
             return;
         }
         if (cluster != null) {
+            long beganAtNs = System.nanoTime();
             cluster.stopJoining();
             scripts.hurry();
             end(this::handOver);
-            end(() -> listener.finish(LAST_REPLIES_TIMEOUT_MS));
+            end(() -> listener.finish(lastRepliesTimeoutMs(beganAtNs)));
         }
         stopParts(DRAIN_TIMEOUT_MS, ClusterService::close);
+    }
+
+    /** A node of a replicated server uses what its handover has left of shutdown-timeout. */
+    private long lastRepliesTimeoutMs(long beganAtNs) {
+        long allowedMs = config.form() == Form.REPLICATED ? config.get(Config.SHUTDOWN_TIMEOUT) * MS_PER_S : 0;
+        long usedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNs);
+        return Math.max(LAST_REPLIES_TIMEOUT_MS, allowedMs - usedMs);
     }
 
     /** Lets other nodes serve this node's slots, and sends the clients there. */

@@ -351,7 +351,10 @@ public final class Config {
     public static final Directive<Integer> WEIGHT = add(ofNode("weight", 100, integer(1, 10_000)));
     /** Seconds that a stopping node has to hand over its slots; 0 = no handover. */
     public static final Directive<Integer> LEAVE_TIMEOUT = add(ofNode("leave-timeout", 30, integer(0, 86_400)));
-    /** Seconds that the last snapshot of a stopping server waits for a script that has begun to write. */
+    /**
+     * Seconds that the last snapshot of a stopping server waits for a script that has begun to write. In a replicated
+     * server, a stop or switch waits so long for running requests.
+     */
     public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
     /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk. */
     public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));

@@ -483,6 +483,9 @@ public final class ScriptRunner {
     }
 
     private void run(boolean mustNotWrite, boolean mayGrow, boolean mayCrossSlots, Code code) {
+        if (!mustNotWrite) {
+            call.markAsWrite();
+        }
         ScriptRun.of(call).beginScript(mustNotWrite, mayGrow || !isOutOfMemory(), mayCrossSlots);
         run(code);
     }

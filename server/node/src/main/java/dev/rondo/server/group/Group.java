@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 public interface Group {
     /** Brings clients to rest before an orderly switch. Called on the thread of the switch. */
     interface Drain {
-        /** The switch waits for the result, but for at most two seconds. */
+        /** The switch waits for the result. It must fail if requests run for too long. */
         CompletableFuture<?> begin();
 
         /** Follows each {@link #begin}. {@link Group#isPrimary} tells whether the switch has failed. */
@@ -53,7 +53,7 @@ public interface Group {
     boolean canSwitch();
 
     /**
-     * Drains the clients, and makes a replica the primary.
+     * Drains the clients, and makes a replica the primary. Gives up if a request runs for too long.
      *
      * @return the new primary, or an {@link IllegalStateException} with a sentence
      */

@@ -147,6 +147,11 @@ final class ClientOutput {
         return held.releasedHolds();
     }
 
+    /** See {@link HeldOutput#awaitsCommit}. */
+    boolean awaitsCommit() {
+        return held.awaitsCommit();
+    }
+
     boolean hasHeld() {
         return !held.isEmpty();
     }

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  *   <li>When the link ends, the client gets all that has arrived, and then its connection closes.
  * </ul>
  *
- * <p>Both channels belong to one event loop. Any thread may call {@link #finish} and {@link #whenClosed}.
+ * <p>Both channels belong to one event loop. Any thread may call {@link #drain}, {@link #finish} and
+ * {@link #whenClosed}.
  */
 public final class ClientPipe {
     private static final Logger log = LoggerFactory.getLogger(ClientPipe.class);
@@ -167,13 +168,18 @@ public final class ClientPipe {
         unsent.clear();
     }
 
-    /** Passes on no further input. The pipe closes when the other node has answered the rest, or stays silent. */
-    public void finish() {
+    /** Passes on no further input. The pipe closes when the other node has answered the rest. */
+    void drain() {
         client.eventLoop().execute(() -> {
             endInput();
             send();
-            closeWhenSilent();
         });
+    }
+
+    /** Like {@link #drain}, for a node that may be lost. The pipe also closes if that node stays silent. */
+    public void finish() {
+        drain();
+        client.eventLoop().execute(this::closeWhenSilent);
     }
 
     private void closeWhenSilent() {

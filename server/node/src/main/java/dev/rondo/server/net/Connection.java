@@ -45,6 +45,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** At the limit of waiting input, a client is disconnected after this time without reading. */
     private static final long STANDSTILL_MS = 5000;
 
+    private static final long IDLE_POLL_MS = 20;
     private static final long UNTIL_SENT = Long.MAX_VALUE;
 
     private enum Phase {
@@ -67,6 +68,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private volatile long suspendedBytes;
     private boolean isBlocked; // it is suspended, and nothing says that this will end
     private boolean awaitsStop; // it is suspended, and gets no reply
+    private boolean isStreaming; // it is suspended for as long as the client takes to read
     private boolean pushesWait;
     private @Nullable Runnable atEndOfPipeline;
     private long holdsOfPipeline; // so many holds must be released before that; UNTIL_SENT during a batch
@@ -414,6 +416,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         awaitsStop = true;
     }
 
+    /** Like {@link #suspend()}, for a reply that is pushed at the pace of the client. */
+    public void suspendWhileStreaming() {
+        suspend();
+        isStreaming = true;
+    }
+
     /** Holds back messages that are pushed from now on, until the suspended request has its reply. */
     public void keepPushes() {
         pushesWait = true;
@@ -449,6 +457,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private void endSuspension() {
         suspended = false;
         isBlocked = false;
+        isStreaming = false;
         whenGone = null;
     }
 
@@ -636,6 +645,18 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             continueReading();
         });
         return answered;
+    }
+
+    /** After a delay, runs an action as soon as no request runs or waits for its commit. Replies may be unread. */
+    public void whenIdle(long delayMs, Runnable action) {
+        Runnable check = () -> {
+            if (suspended && !isStreaming && !closing || output.awaitsCommit()) {
+                whenIdle(IDLE_POLL_MS, action);
+            } else {
+                action.run();
+            }
+        };
+        loop().schedule(check, delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** Whether {@link #finish} has taken effect. Event loop only. */

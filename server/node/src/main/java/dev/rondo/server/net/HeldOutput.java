@@ -65,6 +65,11 @@ final class HeldOutput {
         return releasedHolds;
     }
 
+    /** Whether any reply waits for its commit, and not only for the client. */
+    boolean awaitsCommit() {
+        return addedHolds > releasedHolds && !parts.stream().allMatch(Part::mayLeave);
+    }
+
     void add(Hold hold) {
         addedHolds++;
         add(new Part(hold, hold.replies(), hold.sizeBytes()));

@@ -430,7 +430,7 @@ public final class Listener implements AutoCloseable {
         }
         for (ClientPipe pipe : relayed) {
             pipe.whenClosed(closed::countDown);
-            pipe.finish();
+            pipe.drain();
         }
         try {
             if (!closed.await(timeoutMs, TimeUnit.MILLISECONDS)) {

@@ -26,10 +26,13 @@ final class Epoch {
 
     private static final long DIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Requests that were read may begin for this time after the end. It is shorter than the wait of a switch. */
+    /** Requests that were read may begin for this time after the end. */
     private static final long LAST_REQUESTS_MS = 1000;
 
-    /** A client that has not taken its replies by then is cut off. */
+    /** From then on, a switch waits only for requests that run, and not for clients that don't read. */
+    static final long SLOW_READERS_MS = 2 * LAST_REQUESTS_MS;
+
+    /** A client is cut off if it has not taken its replies so long after the last request has ended. */
     private static final long LAST_REPLIES_MS = 30_000;
 
     final @Nullable Member primary;
@@ -120,13 +123,20 @@ final class Epoch {
             hasEnded = true;
         }
         timer.after(LAST_REQUESTS_MS, () -> takesRequests = false);
-        timer.after(LAST_REPLIES_MS, () -> connections.forEach(Connection::close));
         try {
             pipes.keySet().forEach(ClientPipe::finish);
-            return CompletableFuture.allOf(
-                    connections.stream().map(Connection::finish).toArray(CompletableFuture<?>[]::new));
+            CompletableFuture<Void> answered = CompletableFuture.allOf(
+                    connections.stream().map(Epoch::finish).toArray(CompletableFuture<?>[]::new));
+            answered.thenRun(() -> timer.after(LAST_REPLIES_MS, () -> connections.forEach(Connection::close)));
+            return answered;
         } catch (RejectedExecutionException e) { // the event loops have stopped, and have closed all sockets
             return CompletableFuture.completedFuture(null);
         }
+    }
+
+    private static CompletableFuture<Void> finish(Connection connection) {
+        CompletableFuture<Void> answered = connection.finish();
+        connection.whenIdle(SLOW_READERS_MS, () -> answered.complete(null));
+        return answered;
     }
 }

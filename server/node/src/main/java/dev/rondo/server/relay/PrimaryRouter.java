@@ -29,6 +29,9 @@ import org.slf4j.LoggerFactory;
 public final class PrimaryRouter {
     private static final Logger log = LoggerFactory.getLogger(PrimaryRouter.class);
 
+    /** With a shorter time, a client that does not read could make a switch fail. */
+    private static final long MIN_DRAIN_MS = Epoch.SLOW_READERS_MS + 1000;
+
     private final Group group;
     private final Transport transport;
     private final Config config;
@@ -36,6 +39,9 @@ public final class PrimaryRouter {
     private final RateLimitedWarning refusals = new RateLimitedWarning(log, "Clients refused for lack of a primary");
     private volatile Epoch epoch = new Epoch(null, 0);
     private volatile boolean isSwitching;
+
+    /** Completes when all past epochs have their last replies. Guarded by this. */
+    private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
 
     public PrimaryRouter(Group group, Transport transport, Config config, Timer timer) {
         this.group = group;
@@ -52,7 +58,8 @@ public final class PrimaryRouter {
         group.drainBy(new Group.Drain() {
             @Override
             public CompletableFuture<?> begin() {
-                return switching(true);
+                long timeoutMs = TimeUnit.SECONDS.toMillis(config.get(Config.SHUTDOWN_TIMEOUT));
+                return switching(true).orTimeout(Math.max(MIN_DRAIN_MS, timeoutMs), TimeUnit.MILLISECONDS);
             }
 
             @Override
@@ -81,11 +88,12 @@ public final class PrimaryRouter {
 
     private synchronized CompletableFuture<Void> switching(boolean yes) {
         isSwitching = yes;
-        return refresh();
+        refresh();
+        return drained.copy();
     }
 
-    /** Begins a new epoch if the primary has changed. The result completes when the old one has its last replies. */
-    private synchronized CompletableFuture<Void> refresh() {
+    /** Begins a new epoch if the primary has changed. */
+    private synchronized void refresh() {
         Member primary = group.primary();
         long ownTerm = 0;
         if (primary != null && primary.id().equals(group.self().id())) {
@@ -97,10 +105,10 @@ public final class PrimaryRouter {
         }
         Epoch old = epoch;
         if (ownTerm == old.ownTerm && Objects.equals(identity(primary), identity(old.primary))) {
-            return CompletableFuture.completedFuture(null);
+            return;
         }
         epoch = new Epoch(primary, ownTerm);
-        return old.end(timer);
+        drained = CompletableFuture.allOf(drained, old.end(timer));
     }
 
     private static @Nullable Identity identity(@Nullable Member member) {
@@ -158,6 +166,8 @@ public final class PrimaryRouter {
         String reason;
         if (of.primary != null) {
             reason = of.primary.address() + " can't be used (" + of.dialFailure() + ")";
+        } else if (isSwitching) {
+            reason = "a switch is under way";
         } else {
             reason =
                     group.hasQuorum() ? "an election is under way" : "this node does not reach a majority of the group";

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -153,6 +154,20 @@ class ClientPipeTest {
             assertEquals("", readAll(node));
             write(client, "too late");
             assertEquals("last", readAll(client));
+        }
+    }
+
+    @Test
+    void aStoppingNodeWaitsForALateReply() throws IOException {
+        try (Socket node = relay()) {
+            CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> listener.finish(30_000));
+            assertEquals("", readAll(node));
+            await().during(Duration.ofMillis(1300)).until(() -> !stop.isDone());
+
+            write(node, "late");
+            node.shutdownOutput();
+            assertEquals("late", readAll(client));
+            stop.join();
         }
     }
 

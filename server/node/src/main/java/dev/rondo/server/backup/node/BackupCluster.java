@@ -1,6 +1,7 @@
 package dev.rondo.server.backup.node;
 
 import dev.rondo.server.backup.SnapshotLink;
+import dev.rondo.server.commit.WriteProgress;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,11 @@ public interface BackupCluster {
     /** Whether this node belongs to a replicated server, and is not its primary. */
     default boolean isReplica() {
         return false;
+    }
+
+    /** The log of a replicated server; null in a sharded cluster. */
+    default WriteProgress.@Nullable Source writes() {
+        return null;
     }
 
     /** Null if the commit mode has no transactions over several slots. */

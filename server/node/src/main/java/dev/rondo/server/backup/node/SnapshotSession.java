@@ -7,6 +7,7 @@ import dev.rondo.server.backup.SnapshotLink;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -37,6 +38,7 @@ final class SnapshotSession implements SnapshotLink {
     private static final Logger log = LoggerFactory.getLogger(SnapshotSession.class);
     private static final int PIECE_BYTES = 1 << 18;
     private static final long MAX_IDLE_NS = TimeUnit.MINUTES.toNanos(2);
+    private static final long MAX_COMMIT_NS = TimeUnit.MILLISECONDS.toNanos(RespLink.TIMEOUT_MS / 2);
     private static final long CHECK_MS = 20;
     private static final byte[] EMPTY = {};
 
@@ -45,6 +47,7 @@ final class SnapshotSession implements SnapshotLink {
     private final SnapshotSessions owner;
     private final Databases databases;
     private final @Nullable CommonCut cut;
+    private final WriteProgress.@Nullable Source groupLog;
     private final boolean withTls;
     private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(1);
     private final Thread thread = new Thread(this::run, "backup-snapshot");
@@ -55,6 +58,7 @@ final class SnapshotSession implements SnapshotLink {
     private @Nullable Request unanswered;
     private @Nullable ServedSnapshot snapshot;
     private CommonCut.@Nullable Mark mark;
+    private @Nullable WriteProgress includedWrites;
     private boolean isHolding;
     private long reservedBytes;
     private String withoutSnapshot = "no snapshot was taken";
@@ -63,6 +67,7 @@ final class SnapshotSession implements SnapshotLink {
         this.owner = owner;
         this.databases = owner.node.get().databases();
         this.cut = owner.cluster == null ? null : owner.cluster.commonCut();
+        this.groupLog = owner.cluster == null ? null : owner.cluster.writes();
         this.withTls = withTls;
     }
 
@@ -199,7 +204,10 @@ final class SnapshotSession implements SnapshotLink {
     private byte[] take(String slots) throws IOException, InterruptedException {
         drop();
         ServedSnapshot taken = slots.isEmpty()
-                ? ServedSnapshot.takeAll(databases, owner.source, all -> moment.run())
+                ? ServedSnapshot.takeAll(databases, owner.source, all -> {
+                    noteWrites();
+                    moment.run();
+                })
                 : ServedSnapshot.take(databases, owner.source, SlotRanges.parse(slots), this::markMoment);
         if (taken == null) {
             throw new UnavailableException("a script or transaction keeps a slot");
@@ -211,11 +219,33 @@ final class SnapshotSession implements SnapshotLink {
         if (owner.isInDoubt()) {
             throw new UnavailableException("other nodes may have replaced this one");
         }
+        awaitCommit();
         return Ascii.bytes(taken.keys() + " " + SlotRanges.format(taken.slots()));
     }
 
     private void markMoment(BitSet slots) {
+        noteWrites();
         mark = cut == null ? null : cut.mark(slots);
+    }
+
+    private void noteWrites() {
+        includedWrites = groupLog == null ? null : groupLog.writesSoFar();
+    }
+
+    /** The keys of a group's primary are ahead of its log. No reader may get writes that are rolled back later. */
+    private void awaitCommit() throws UnavailableException, InterruptedException {
+        if (groupLog == null) {
+            return;
+        }
+        WriteProgress writes = includedWrites;
+        long startNs = System.nanoTime();
+        while (writes == null || !writes.isCommitted()) {
+            if (writes == null || owner.isInDoubt() || System.nanoTime() - startNs > MAX_COMMIT_NS) {
+                throw new UnavailableException("no majority has committed the last writes of the snapshot");
+            }
+            reserveMemory();
+            Thread.sleep(CHECK_MS);
+        }
     }
 
     private void confirm() throws IOException, InterruptedException {

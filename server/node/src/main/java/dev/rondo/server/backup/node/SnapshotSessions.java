@@ -107,7 +107,7 @@ public final class SnapshotSessions {
             return false;
         }
         new SyncReply(sessionOf(call), connection, () -> {}).start(() -> "");
-        connection.suspend();
+        connection.suspendWhileStreaming();
         return true;
     }
 
@@ -130,7 +130,7 @@ public final class SnapshotSessions {
             session.close();
         };
         new SyncReply(session, connection, end).start(sync::header);
-        connection.suspend();
+        connection.suspendWhileStreaming();
     }
 
     private synchronized SnapshotSession sessionOf(Call call) {

@@ -104,6 +104,7 @@ final class RecoveredDatabases implements RecoveredKeys {
                 hasQuorum ? none : SlotRanges.all(),
                 List.copyOf(unreadable),
                 0,
-                none);
+                none,
+                databases.isInFullSync());
     }
 }

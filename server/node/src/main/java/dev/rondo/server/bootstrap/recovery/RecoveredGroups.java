@@ -169,6 +169,7 @@ final class RecoveredGroups implements RecoveredKeys {
                 withoutQuorum,
                 List.copyOf(unreadable),
                 transactions.completed(),
-                transactions.undecidedSlots());
+                transactions.undecidedSlots(),
+                false);
     }
 }

@@ -17,6 +17,7 @@ import java.util.List;
  * @param withoutQuorum the slots for which the lost nodes were a quorum by themselves
  * @param unreadable the checkpoints that were passed over
  * @param undecided the slots that a transaction had reserved, without a decision to change them
+ * @param isInFullSync whether REPLICAOF had loaded only a part of the keys of its source
  */
 public record RecoveryReport(
         Form form,
@@ -27,12 +28,17 @@ public record RecoveryReport(
         BitSet withoutQuorum,
         List<Path> unreadable,
         int completedTransactions,
-        BitSet undecided) {
+        BitSet undecided,
+        boolean isInFullSync) {
 
     /** Sentences for the operator. */
     public List<String> findings() {
         List<String> lines = new ArrayList<>();
         unreadable.forEach(file -> lines.add(file + " is damaged or missing, and was not used."));
+        if (isInFullSync) {
+            lines.add("Keys are missing: the group stopped during a full sync of REPLICAOF. Copy its source again.");
+            return lines;
+        }
         if (form == Form.REPLICATED) {
             lines.add(
                     withoutQuorum.isEmpty()

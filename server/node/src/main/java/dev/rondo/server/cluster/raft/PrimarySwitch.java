@@ -16,15 +16,15 @@ import org.slf4j.LoggerFactory;
 /** Runs one orderly switch at a time, on a thread of its own: first the drains, then the transfer. Thread-safe. */
 final class PrimarySwitch {
     private static final Logger log = LoggerFactory.getLogger(PrimarySwitch.class);
-    private static final long DRAIN_TIMEOUT_MS = 2000;
 
     /** Each attempt disturbs the clients, so the node waits before it tries again by itself. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final List<Group.Drain> drains = new CopyOnWriteArrayList<>();
     private final Supplier<Member> transfer;
-    private @Nullable CompletableFuture<Member> last; // guarded by this, like the field below
-    private long beganAtNs;
+    private @Nullable CompletableFuture<Member> last; // guarded by this
+    private volatile boolean isForced;
+    private volatile long endedAtNs;
 
     /** @param transfer waits for the new primary and returns it, or throws */
     PrimarySwitch(Supplier<Member> transfer) {
@@ -39,10 +39,14 @@ final class PrimarySwitch {
         return last != null && !last.isDone();
     }
 
-    /** Begins a switch, or returns the one that is under way. */
-    synchronized CompletableFuture<Member> begin() {
+    /**
+     * Begins a switch, or returns the one that is under way.
+     *
+     * @param forces whether it goes on although requests still run when the drains give up
+     */
+    synchronized CompletableFuture<Member> begin(boolean forces) {
+        isForced = forces || isForced && isUnderWay();
         if (last == null || last.isDone()) {
-            beganAtNs = System.nanoTime();
             last = CompletableFuture.supplyAsync(
                     this::run,
                     task -> RaftCluster.daemon("primary-switch").newThread(task).start());
@@ -50,10 +54,10 @@ final class PrimarySwitch {
         return last.copy();
     }
 
-    /** Begins a switch, unless one has just failed. */
+    /** Forces a switch, unless one has just failed. */
     synchronized void beginWhenRested() {
-        if (last == null || !last.isCompletedExceptionally() || System.nanoTime() - beganAtNs > PAUSE_NS) {
-            begin();
+        if (last == null || !last.isCompletedExceptionally() || System.nanoTime() - endedAtNs > PAUSE_NS) {
+            begin(true);
         }
     }
 
@@ -65,6 +69,7 @@ final class PrimarySwitch {
             log.warn("The switch of the primary has failed: {}", e.getMessage());
             throw e;
         } finally {
+            endedAtNs = System.nanoTime();
             drains.forEach(each -> Guard.run(log, "Clients can't go on after a switch", each::end));
         }
     }
@@ -72,10 +77,12 @@ final class PrimarySwitch {
     private void drain() {
         try {
             CompletableFuture.allOf(drains.stream().map(Group.Drain::begin).toArray(CompletableFuture<?>[]::new))
-                    .orTimeout(DRAIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            log.warn("The primary changes before all clients have their replies: {}", e.getMessage());
+            if (!isForced) {
+                throw new IllegalStateException("A request still runs after shutdown-timeout.", e);
+            }
+            log.warn("The primary changes although a request still runs after shutdown-timeout");
         }
     }
 }

@@ -242,7 +242,7 @@ final class ReplicatedGroup implements Group {
     public CompletableFuture<Member> switchPrimary() {
         String refusal = switchRefusal();
         return refusal == null
-                ? primarySwitch.begin()
+                ? primarySwitch.begin(false)
                 : CompletableFuture.failedFuture(new IllegalStateException(refusal));
     }
 
@@ -254,7 +254,7 @@ final class ReplicatedGroup implements Group {
     /** Switches before a stop, and waits for that. The node stops after a failure too. */
     void handOver() {
         if (isPrimary() && quorum() > 1 || primarySwitch.isUnderWay()) {
-            primarySwitch.begin().exceptionally(failure -> self).join();
+            primarySwitch.begin(true).exceptionally(failure -> self).join();
         }
     }
 

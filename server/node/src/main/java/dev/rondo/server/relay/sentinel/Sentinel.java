@@ -12,7 +12,7 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
-import dev.rondo.server.relay.GroupRole;
+import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.transport.Transport;
 import java.util.Set;
@@ -34,7 +34,7 @@ public final class Sentinel {
     private final AtomicLong clientIds = new AtomicLong();
     private volatile SentinelView published;
 
-    public Sentinel(Group group, Transport transport, GroupRole role, Config config) {
+    public Sentinel(Group group, Transport transport, RoleCommands role, Config config) {
         this.group = group;
         this.config = config;
         this.command = new SentinelCommand(transport, role);

@@ -6,8 +6,8 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.proto.TransportProtos.RelayHeader;
-import dev.rondo.server.relay.GroupRole;
 import dev.rondo.server.relay.RemoteCommand;
+import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.transport.RelayedClient;
@@ -46,9 +46,9 @@ final class SentinelCommand {
             "Describe the other nodes that have a sentinel-port.");
 
     private final Transport transport;
-    private final GroupRole role;
+    private final RoleCommands role;
 
-    SentinelCommand(Transport transport, GroupRole role) {
+    SentinelCommand(Transport transport, RoleCommands role) {
         this.transport = transport;
         this.role = role;
     }
@@ -166,8 +166,8 @@ final class SentinelCommand {
     /** Turns an error of FAILOVER into that of SENTINEL FAILOVER. */
     private static String translate(String error) {
         return switch (error) {
-            case GroupRole.FAILOVER_IN_PROGRESS, GroupRole.NOT_PRIMARY -> IN_PROGRESS;
-            case GroupRole.NO_REPLICA -> NO_REPLICA;
+            case RoleCommands.FAILOVER_IN_PROGRESS, RoleCommands.NOT_PRIMARY -> IN_PROGRESS;
+            case RoleCommands.NO_REPLICA -> NO_REPLICA;
             default -> error;
         };
     }

@@ -4,7 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.group.GroupMember;
 import dev.rondo.server.metrics.InfoText;
-import dev.rondo.server.relay.GroupRole;
+import dev.rondo.server.relay.RoleCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -88,14 +88,14 @@ record SentinelView(
 
     Map<String, Object> describeReplica(GroupMember replica) {
         Member member = replica.member();
-        int port = GroupRole.readPort(member);
+        int port = RoleCommands.readPort(member);
         Map<String, Object> fields = describe(member.host() + ":" + port, member, port, "slave", isReadable(replica));
         addRole(fields, "slave");
         fields.put("master-link-down-time", 0);
         fields.put("master-link-status", isPrimaryUp && isReadable(replica) ? "ok" : "err");
         fields.put("master-host", primary == null ? "?" : primary.host());
         fields.put("master-port", primary == null ? 0 : primary.mainPort());
-        fields.put("slave-priority", GroupRole.priority(replica));
+        fields.put("slave-priority", RoleCommands.priority(replica));
         fields.put("slave-repl-offset", replica.offset());
         fields.put("replica-announced", 1);
         return fields;
@@ -201,7 +201,7 @@ record SentinelView(
         Map<Instance, Boolean> instances = new LinkedHashMap<>();
         for (GroupMember each : replicas()) {
             String host = each.member().host();
-            int port = GroupRole.readPort(each.member());
+            int port = RoleCommands.readPort(each.member());
             instances.merge(new Instance("slave", host + ":" + port, host, port), isReadable(each), Boolean::logicalOr);
         }
         for (GroupMember each : otherSentinels()) {

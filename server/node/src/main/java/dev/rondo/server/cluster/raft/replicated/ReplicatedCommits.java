@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft.replicated;
 
+import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.cluster.raft.RaftCommits;
 import dev.rondo.server.commit.CommitLedger;
@@ -26,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  *       that is.
  *   <li>A read waits only in mode {@code raft}: until everything before it is committed, and a quorum has confirmed
  *       that this node is still the primary.
+ *   <li>A write that changes nothing waits like such a read, and also in mode {@code replica}.
  * </ul>
  */
 final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
@@ -51,6 +53,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     private final KeyspaceLog log;
     private final CommitRules rules;
     private final boolean confirmsReads;
+    private final boolean confirmsWrites;
     private final BooleanSupplier isLogFull;
     private final PauseGate pauseGate;
     private final CommitStats stats = new CommitStats();
@@ -58,10 +61,15 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     private volatile boolean holdsBack; // changed under the monitor
 
     ReplicatedCommits(
-            KeyspaceLog log, CommitRules rules, boolean confirmsReads, BooleanSupplier isLogFull, PauseGate pauseGate) {
+            KeyspaceLog log,
+            CommitRules rules,
+            Acknowledgement acknowledgement,
+            BooleanSupplier isLogFull,
+            PauseGate pauseGate) {
         this.log = log;
         this.rules = rules;
-        this.confirmsReads = confirmsReads;
+        this.confirmsReads = acknowledgement == Acknowledgement.SYNCED;
+        this.confirmsWrites = acknowledgement != Acknowledgement.AT_ONCE;
         this.isLogFull = isLogFull;
         this.pauseGate = pauseGate;
     }
@@ -167,6 +175,11 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         public boolean isSyncedLocally() {
             return term.isSyncedLocally(record);
         }
+
+        @Override
+        public boolean isCommitted() {
+            return term.committed() >= record;
+        }
     }
 
     private final class Ledger implements CommitLedger {
@@ -190,9 +203,20 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         @Override
         public void readRange(int firstSlot, int lastSlot) {
             if (confirmsReads) {
-                LeaderTerm term = log.term();
-                all.add(new Awaited(term, term == null ? 0 : term.proposed(), true));
+                awaitConfirmation();
             }
+        }
+
+        @Override
+        public void emptyWrite(Slot slot) {
+            if (confirmsWrites) {
+                awaitConfirmation();
+            }
+        }
+
+        private void awaitConfirmation() {
+            LeaderTerm term = log.term();
+            all.add(new Awaited(term, term == null ? 0 : term.proposed(), true));
         }
 
         @Override
@@ -246,7 +270,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
             this.confirmation = asked == null ? 0 : asked.read();
         }
 
-        /** The commit of a later record confirms a read too, because that record was made after the read. */
+        /** A quorum for a later record confirms a read too, because that record was made after the read. */
         private boolean isMet(Awaited each) {
             LeaderTerm term = each.term;
             if (term == null) {
@@ -255,9 +279,9 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
             if (!each.isRead) {
                 return term.acknowledged() >= each.record;
             }
-            long committed = term.committed();
-            return committed > each.record
-                    || committed == each.record && term == asked && term.confirmed() >= confirmation;
+            long acknowledged = term.acknowledged();
+            return acknowledged > each.record
+                    || acknowledged == each.record && term == asked && term.confirmed() >= confirmation;
         }
 
         @Override

@@ -73,7 +73,7 @@ public final class ReplicatedData implements GroupData {
         this.commits = new ReplicatedCommits(
                 log,
                 rules,
-                options.raft().acknowledgement() == Acknowledgement.SYNCED,
+                options.raft().acknowledgement(),
                 () -> parts.served().refuses(GROUP),
                 commands.pauseGate);
         this.machine = new KeyspaceStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);

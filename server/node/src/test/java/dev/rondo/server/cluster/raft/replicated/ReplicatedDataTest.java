@@ -58,6 +58,25 @@ class ReplicatedDataTest {
         assertEquals(readWaits ? ReplicatedCommits.UNCONFIRMED_READ : null, read.error());
     }
 
+    @ParameterizedTest
+    @CsvSource({"async, false", "replica, true", "raft, true"})
+    void aWriteThatChangesNothingWaitsLikeOtherWrites(String mode, boolean waits) throws IOException {
+        Node primary = start(mode);
+        Reply confirmed = primary.run(0, "SETNX queue x");
+        group.until(confirmed::mayLeave);
+        assertNull(confirmed.error());
+
+        primary.isCutOff = true;
+        Reply stale = primary.run(0, "DEL lock");
+        primary.run(0, "SETNX lock x");
+        Reply repeated = primary.run(0, "SETNX lock x");
+
+        for (Reply reply : List.of(stale, repeated)) {
+            group.until(reply::mayLeave);
+            assertEquals(waits ? ReplicatedCommits.UNCONFIRMED_READ : null, reply.error());
+        }
+    }
+
     @Test
     void aDeposedPrimaryRollsBackWithoutLoadingItsKeysAgain() throws IOException {
         Node old = start("async");

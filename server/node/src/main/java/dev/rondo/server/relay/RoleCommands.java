@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * ROLE, FAILOVER and INFO replication of a replicated server. At the replica port every node is a replica, the primary
  * too. Thread-safe.
  */
-public final class GroupRole {
+public final class RoleCommands {
     public static final String FAILOVER_IN_PROGRESS = "ERR FAILOVER already in progress.";
     public static final String NO_REPLICA = "ERR FAILOVER requires connected replicas.";
     public static final String NOT_PRIMARY = "ERR FAILOVER is not valid when server is a replica.";
@@ -31,13 +31,13 @@ public final class GroupRole {
     /** Redis's default for a replica that may be promoted. */
     private static final int PRIORITY = 100;
 
-    private static final Logger log = LoggerFactory.getLogger(GroupRole.class);
+    private static final Logger log = LoggerFactory.getLogger(RoleCommands.class);
 
     private final Group group;
     private final PrimaryRouter router;
     private final PrimaryRole primaryRole;
 
-    public GroupRole(Group group, PrimaryRouter router, PrimaryRole primaryRole) {
+    public RoleCommands(Group group, PrimaryRouter router, PrimaryRole primaryRole) {
         this.primaryRole = primaryRole;
         this.group = group;
         this.router = router;
@@ -137,7 +137,7 @@ public final class GroupRole {
                 .field("slave_repl_offset", offset())
                 .field(
                         "slave_priority",
-                        own().map(GroupRole::priority).orElse(0).intValue())
+                        own().map(RoleCommands::priority).orElse(0).intValue())
                 .field("slave_read_only", true)
                 .field("replica_announced", true)
                 .field("connected_slaves", 0);

@@ -43,9 +43,15 @@ final class RandomWrites {
                         .filter(command ->
                                 !ERASING.contains(command.name()) && !isLostByRedis(command) && !leftOut.test(command))
                         .limit(STEPS)
+                        .filter(command -> !sizesStreamNodes(command))
                         .forEach(command -> connection.command(command.args().toArray(String[]::new)));
             }
         }
+    }
+
+    /** CONFIG SET does not reach a replica, so its streams would get other nodes, which XINFO counts. */
+    private static boolean sizesStreamNodes(Command command) {
+        return command.args().stream().anyMatch(word -> word.startsWith("stream-node-max-"));
     }
 
     /** BITFIELD can extend a string although OVERFLOW FAIL refuses every change. Redis does not replicate that. */

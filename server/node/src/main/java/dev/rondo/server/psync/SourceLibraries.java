@@ -1,5 +1,6 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.dispatch.LibraryChanges;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.rdb.FunctionPayload;
@@ -9,6 +10,7 @@ import dev.rondo.server.scripting.ScriptException;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Applies the source's changes of function libraries. A group keeps libraries outside its log. So each change is
@@ -59,10 +61,18 @@ final class SourceLibraries {
     }
 
     private void restore(List<byte[]> codes, FunctionLibraries.Restoring how) throws IOException {
+        AtomicReference<String> refusal = new AtomicReference<>();
         change(libraries -> {
-            parts.shared().checkLibraries(codes);
-            libraries.restore(codes, how);
+            try {
+                parts.shared().checkLibraries(codes);
+                libraries.restore(codes, how);
+            } catch (CommandException e) {
+                refusal.set(String.valueOf(e.getMessage()));
+            }
         });
+        if (refusal.get() != null) {
+            throw new UnfollowableException("the functions of the source don't fit: " + refusal.get());
+        }
     }
 
     private void change(LibraryChanges.Work work) throws IOException {

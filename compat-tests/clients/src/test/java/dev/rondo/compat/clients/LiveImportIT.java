@@ -1,6 +1,7 @@
 package dev.rondo.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.JavaProgram;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A running redis-server moves into a cluster while its clients write. */
@@ -114,6 +116,67 @@ class LiveImportIT {
                     .ignoreException(IllegalStateException.class) // it has expired between TYPE and GET
                     .untilAsserted(
                             () -> assertEquals(SampleValues.read(source, key), SampleValues.read(target, key), key));
+        }
+    }
+
+    private static JavaProgram follow(ServerProcess source, ServerProcess target) {
+        return JavaProgram.start(
+                Rondo.class,
+                "import",
+                "--from",
+                "127.0.0.1:" + source.port(),
+                "--to",
+                "127.0.0.1:" + target.port(),
+                "--follow");
+    }
+
+    @Test
+    @Tag("soak")
+    void theImportOutlivesANodeOfTheTargetThatDiesDuringAWrite() {
+        try (ServerProcess redis = RedisServers.plain("--repl-diskless-sync", "no");
+                RondoCluster cluster = RondoCluster.start(3, "--commit-mode", "replica")) {
+            redis.ask("SET", "n", "41", "PXAT", "9000000000000");
+            ServerProcess victim = cluster.primaryOf("n");
+            try (JavaProgram program = follow(redis, victim)) {
+                program.awaitLine("The target has what the source has");
+                victim.ask("CLIENT", "PAUSE", "60000", "WRITE");
+                redis.ask("INCR", "n");
+                Awaitility.await()
+                        .atMost(Duration.ofSeconds(30))
+                        .until(() -> victim.ask("INFO", "commandstats").asText().contains("cmdstat_multi"));
+                cluster.kill(victim);
+                cluster.awaitServed();
+                program.interrupt();
+                program.awaitEnd();
+            }
+            ServerProcess heir = cluster.primaryOf("n");
+            assertEquals(Reply.bulk("42"), heir.ask("GET", "n"));
+            assertEquals(Reply.integer(9_000_000_000_000L), heir.ask("PEXPIRETIME", "n"));
+            assertEquals(List.of(Reply.bulk("n")), heir.ask("KEYS", "*").asList());
+        }
+    }
+
+    @Test
+    void aSignalDuringTheFirstCopyRestoresTheExpiries() {
+        try (ServerProcess redis = RedisServers.plain("--repl-diskless-sync", "no");
+                ServerProcess target = RedisServers.plain()) {
+            redis.ask("SET", "n", "41", "PXAT", "9000000000000");
+            target.ask("CLIENT", "PAUSE", "60000", "WRITE");
+            try (JavaProgram program = follow(redis, target)) {
+                Awaitility.await()
+                        .atMost(Duration.ofSeconds(60))
+                        .until(() -> target.ask("INFO", "clients").asText().contains("blocked_clients:1"));
+                redis.ask("INCR", "n");
+                program.interrupt();
+                Awaitility.await()
+                        .atMost(Duration.ofSeconds(30))
+                        .until(() -> redis.ask("INFO", "replication").asText().contains("connected_slaves:0"));
+                target.ask("CLIENT", "UNPAUSE");
+                String said = assertThrows(IllegalStateException.class, program::awaitEnd)
+                        .getMessage();
+                assertTrue(said.contains("stopped before the copy was complete"), said);
+            }
+            assertEquals(Reply.integer(9_000_000_000_000L), target.ask("PEXPIRETIME", "n"));
         }
     }
 

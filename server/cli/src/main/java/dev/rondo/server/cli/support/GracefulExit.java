@@ -9,8 +9,14 @@ public final class GracefulExit {
 
     /** From now on, Ctrl-C only asks the program to end. */
     public void begin() {
+        begin(() -> {});
+    }
+
+    /** The same, with an action that Ctrl-C runs on another thread. */
+    public void begin(Runnable whenAsked) {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
             isAsked = true;
+            whenAsked.run();
             Runtime.getRuntime().halt(exitCode.join());
         }));
     }

@@ -7,12 +7,9 @@ import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -35,9 +32,7 @@ final class CrossSlotCommands {
             "GEOSEARCHSTORE");
 
     private final TargetWriter target;
-    private final String copyPrefix = "rondo-import-" + UUID.randomUUID() + "-";
-    private final Map<Integer, String> tags = new HashMap<>(); // by slot
-    private int nextTag;
+    private final ScratchKeys scratchKeys = new ScratchKeys();
 
     CrossSlotCommands(TargetWriter target) {
         this.target = target;
@@ -73,10 +68,12 @@ final class CrossSlotCommands {
     }
 
     private void move(int database, byte[][] keys, boolean fromLeft, boolean toLeft) throws UnfollowableException {
-        byte[] element = (byte[]) target.call(SourceCommand.of(database, fromLeft ? "LPOP" : "RPOP", keys[0]));
+        byte[] element =
+                (byte[]) target.read(SourceCommand.of(database, "LINDEX", keys[0], Ascii.decimal(fromLeft ? 0 : -1)));
         if (element == null) {
             throw new UnfollowableException("the target has lost the list '" + Ascii.string(keys[0]) + "'");
         }
+        add(database, fromLeft ? "LPOP" : "RPOP", keys[0]);
         add(database, toLeft ? "LPUSH" : "RPUSH", keys[1], element);
     }
 
@@ -91,10 +88,10 @@ final class CrossSlotCommands {
         List<SourceCommand> restores = new ArrayList<>();
         for (byte[] key : keys) {
             if (KeySlot.of(key) != slot && !copies.containsKey(key)) {
-                byte[] copy = Ascii.bytes(tagOf(slot) + copyPrefix + copies.size());
+                byte[] copy = scratchKeys.inSlot(slot, "copy-" + copies.size());
                 copies.put(key, copy);
-                if (target.call(SourceCommand.of(database, "DUMP", key)) instanceof byte[] payload) {
-                    long atMs = (Long) requireNonNull(target.call(SourceCommand.of(database, "PEXPIRETIME", key)));
+                if (target.read(SourceCommand.of(database, "DUMP", key)) instanceof byte[] payload) {
+                    long atMs = (Long) requireNonNull(target.read(SourceCommand.of(database, "PEXPIRETIME", key)));
                     restores.add(SourceCommand.restore(database, copy, atMs, payload));
                 }
             }
@@ -109,13 +106,5 @@ final class CrossSlotCommands {
         if (command.name().startsWith("RENAME")) {
             add(database, "DEL", keys[0]);
         }
-    }
-
-    private String tagOf(int slot) {
-        while (!tags.containsKey(slot)) {
-            String tag = "{" + nextTag++ + "}";
-            tags.putIfAbsent(KeySlot.of(Ascii.bytes(tag)), tag);
-        }
-        return tags.get(slot);
     }
 }

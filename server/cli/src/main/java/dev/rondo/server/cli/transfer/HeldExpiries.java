@@ -1,6 +1,5 @@
 package dev.rondo.server.cli.transfer;
 
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -95,19 +94,18 @@ final class HeldExpiries {
     }
 
     /** Gives all keys of the target their true expiries. Scans again if slots have moved meanwhile. */
-    static void release(Remote target, CommandTable commands) throws IOException {
-        try (TargetWriter writer = new TargetWriter(target, commands)) {
-            Map<String, HostAndPort> ranges;
-            boolean isComplete;
-            do {
-                ranges = target.primaries();
-                isComplete = true;
-                for (HostAndPort node : Set.copyOf(ranges.values())) {
-                    isComplete &= releaseOnNode(target.at(node), writer);
-                }
-                writer.flush();
-            } while (!isComplete || !ranges.equals(target.primaries()));
-        }
+    static void release(TargetWriter writer) throws IOException {
+        Map<String, HostAndPort> ranges;
+        boolean isComplete;
+        do {
+            Remote target = writer.liveNode();
+            ranges = target.primaries();
+            isComplete = true;
+            for (HostAndPort node : Set.copyOf(ranges.values())) {
+                isComplete &= releaseOnNode(target.at(node), writer);
+            }
+            writer.flush();
+        } while (!isComplete || !ranges.equals(writer.liveNode().primaries()));
     }
 
     private static boolean releaseOnNode(Remote node, TargetWriter writer) throws IOException {
@@ -137,7 +135,7 @@ final class HeldExpiries {
         for (int i = 0; i < keys.size(); i++) {
             long atMs = expiries.get(i).get() - SHIFT_MS;
             if (atMs >= 0 && atMs < MAX_HELD_MS) {
-                writer.add(SourceCommand.of(database, "PEXPIREAT", keys.get(i), Ascii.decimal(atMs)));
+                writer.addIdempotent(SourceCommand.of(database, "PEXPIREAT", keys.get(i), Ascii.decimal(atMs)));
             }
         }
         writer.flushIfFull();

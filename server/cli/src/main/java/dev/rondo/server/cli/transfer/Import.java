@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -93,30 +94,45 @@ public final class Import {
             err.println("rondo: " + e.getMessage());
         } catch (JedisException e) {
             err.println("rondo: " + Remote.reason(e));
+        } finally {
+            end.with(1); // unless there is a code already. Without one, the process would never end
         }
-        return end.with(1);
+        return 1;
     }
 
     private static void copyLive(
             Remote from, Remote to, boolean follows, CommandTable commands, GracefulExit end, PrintStream out)
-            throws IOException, RdbFormatException, InterruptedException {
+            throws IOException, InterruptedException {
         try (KeyCopier copier = new KeyCopier(to, true);
                 StreamImport stream = new StreamImport(from, to, copier, commands);
                 LiveImport source = new LiveImport(from, copier, stream)) {
+            AtomicBoolean isCopying = new AtomicBoolean(true);
+            end.begin(() -> {
+                if (isCopying.get()) {
+                    source.cancel();
+                }
+            });
             try {
                 source.copyAll(out);
                 source.catchUp();
+                isCopying.set(false);
                 if (follows) {
-                    end.begin();
                     out.println("The target has what the source has, and follows it."
                             + " Stop the clients of the source, then press Ctrl-C.");
                     source.followUntil(end::isAsked);
-                    source.compare(out);
                 }
-                HeldExpiries.release(to, commands);
-            } catch (IOException | JedisException e) {
+                Remote node = stream.checkTarget();
+                if (follows) {
+                    try (KeyCopier copy = new KeyCopier(node, true)) { // the old connections may be broken
+                        source.compare(copy, out);
+                    }
+                }
+                stream.cleanUp();
+            } catch (IOException | RdbFormatException | RuntimeException e) {
+                String reason =
+                        source.isCancelled() ? "the import was stopped before the copy was complete" : Remote.reason(e);
                 throw new IOException(
-                        Remote.reason(e) + releaseAfterFailure(to, commands)
+                        reason + cleanUpAfterFailure(copier, stream)
                                 + "\nEmpty the target before you start again: keys that the source deletes until"
                                 + " then would stay there.",
                         e);
@@ -126,9 +142,10 @@ public final class Import {
     }
 
     /** If the source is gone for good, the target has the only copy. Returns what the user must know. */
-    private static String releaseAfterFailure(Remote target, CommandTable commands) {
+    private static String cleanUpAfterFailure(KeyCopier copier, StreamImport stream) {
+        copier.drain();
         try {
-            HeldExpiries.release(target, commands);
+            stream.cleanUp();
             return "";
         } catch (IOException | JedisException e) {
             return "\nThe imported keys don't expire: " + Remote.reason(e);

@@ -188,6 +188,15 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         pipeline = client.pipelined();
     }
 
+    /** After a failure, waits for the keys that are on their way, whatever becomes of them. */
+    void drain() {
+        try {
+            pipeline.sync();
+        } catch (JedisException e) {
+            // The connection is lost, and the caller reports the first failure.
+        }
+    }
+
     private void confirm(Sent sent) {
         try {
             try {

@@ -10,6 +10,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +37,8 @@ final class LiveImport implements AutoCloseable {
     private final StreamImport stream;
     private final @Nullable RedisClusterClient cluster; // null if the source is a single server
     private final Set<HostAndPort> addresses;
-    private final List<PrimaryImport> primaries = new ArrayList<>();
+    private final List<PrimaryImport> primaries = new CopyOnWriteArrayList<>();
+    private volatile boolean isCancelled;
 
     /**
      * Finds the primaries.
@@ -61,11 +64,13 @@ final class LiveImport implements AutoCloseable {
     /** Copies everything that the source had, one primary after the other. */
     void copyAll(PrintStream out) throws IOException, RdbFormatException {
         for (HostAndPort address : addresses) {
-
             try {
                 PrimaryImport primary =
                         new PrimaryImport(source.at(address), cluster != null, target, stream, primaries.size());
                 primaries.add(primary);
+                if (isCancelled) {
+                    throw new CancellationException();
+                }
                 long bytes = primary.copyAll();
                 out.printf(
                         Locale.ROOT,
@@ -79,6 +84,16 @@ final class LiveImport implements AutoCloseable {
                 throw named(address, e);
             }
         }
+    }
+
+    /** Makes the copy fail soon. For any thread. */
+    void cancel() {
+        isCancelled = true;
+        primaries.forEach(PrimaryImport::cancel);
+    }
+
+    boolean isCancelled() {
+        return isCancelled;
     }
 
     private IOException named(HostAndPort address, Exception failure) {
@@ -106,7 +121,7 @@ final class LiveImport implements AutoCloseable {
     /** Waits for the failover of a lost primary. Throws the failure if there is none in time. */
     private void awaitSuccessor(PrimaryImport lost, Exception failure) throws IOException, InterruptedException {
         long endNs = System.nanoTime() + FAILOVER_NS;
-        while (cluster != null && System.nanoTime() < endNs) {
+        while (cluster != null && !isCancelled && System.nanoTime() < endNs) {
             try {
                 followSuccessors();
             } catch (JedisException e) {
@@ -169,11 +184,11 @@ final class LiveImport implements AutoCloseable {
      *
      * @throws IOException if the target lacks a key
      */
-    void compare(PrintStream out) throws IOException {
+    void compare(KeyCopier copy, PrintStream out) throws IOException {
         List<String> examples = new ArrayList<>(1);
         long[] counts = new long[2]; // keys of the source, and those that are missing
         for (PrimaryImport each : primaries) {
-            counts[0] += each.findMissing(key -> {
+            counts[0] += each.findMissing(copy, key -> {
                 counts[1]++;
                 if (examples.isEmpty()) {
                     examples.add(Ascii.string(key));

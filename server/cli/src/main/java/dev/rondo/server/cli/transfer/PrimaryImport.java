@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,6 +47,7 @@ final class PrimaryImport implements AutoCloseable {
     private final ReplicaLink link = new ReplicaLink();
     private final Spool spool = new Spool(MAX_SPOOL_BYTES);
     private final Map<Integer, RedisClient> databases = new HashMap<>();
+    private volatile boolean isCancelled;
 
     /**
      * @param shard the number of the server among the primaries. Only the functions of the first one are copied
@@ -111,6 +113,18 @@ final class PrimaryImport implements AutoCloseable {
         }
     }
 
+    /** Makes the copy fail soon. For any thread. */
+    void cancel() {
+        isCancelled = true;
+        link.close();
+    }
+
+    private void checkNotCancelled() {
+        if (isCancelled) {
+            throw new CancellationException();
+        }
+    }
+
     HostAndPort address() {
         return source.address();
     }
@@ -168,6 +182,7 @@ final class PrimaryImport implements AutoCloseable {
 
         @Override
         public void key(byte[] key, Object value, long expireAtMs) {
+            checkNotCancelled();
             stream.noteSender(shard, key);
             target.key(key, value, HeldExpiries.hold(expireAtMs));
         }
@@ -187,6 +202,7 @@ final class PrimaryImport implements AutoCloseable {
             throw new IOException("the source has restarted, or had a failover");
         }
         while (link.position().offset() < end) {
+            checkNotCancelled();
             stream.apply(shard, link.next());
         }
         stream.flush();
@@ -197,25 +213,25 @@ final class PrimaryImport implements AutoCloseable {
      *
      * @return the number of keys in the source
      */
-    long findMissing(Consumer<byte[]> found) {
+    long findMissing(KeyCopier copy, Consumer<byte[]> found) {
         long keys = 0;
         Matcher existing = DATABASE.matcher(from(0).info("keyspace"));
         while (existing.find()) {
             int number = Integer.parseInt(existing.group(1));
             keys += Long.parseLong(existing.group(2));
-            target.database(number);
+            copy.database(number);
             try (UnifiedJedis owner = !isInCluster ? source.server(number) : source.cluster(number)) {
-                findMissing(from(number), owner, found);
+                findMissing(from(number), owner, copy, found);
             }
         }
         return keys;
     }
 
-    private void findMissing(RedisClient client, UnifiedJedis owner, Consumer<byte[]> found) {
+    private static void findMissing(RedisClient client, UnifiedJedis owner, KeyCopier copy, Consumer<byte[]> found) {
         byte[] cursor = ScanParams.SCAN_POINTER_START_BINARY;
         do {
             ScanResult<byte[]> page = client.scan(cursor, new ScanParams().count(PAGE));
-            for (byte[] key : target.missing(page.getResult())) {
+            for (byte[] key : copy.missing(page.getResult())) {
                 if (owner.exists(key)) { // it has not expired
                     found.accept(key);
                 }

@@ -9,6 +9,7 @@ import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -166,6 +167,19 @@ final class StreamImport implements AutoCloseable {
     void flush() throws UnfollowableException {
         copyMovedKeys();
         writer.flush();
+    }
+
+    /** Checks that the target has lost no write of the streams. Returns a node that answers. */
+    Remote checkTarget() throws UnfollowableException {
+        writer.checkCounters();
+        return writer.liveNode();
+    }
+
+    /** Removes the traces of the import from the target, also after a failure. */
+    void cleanUp() throws IOException {
+        writer.liveNode(); // fails at once if the target is gone
+        writer.removeCounters();
+        HeldExpiries.release(writer);
     }
 
     @Override

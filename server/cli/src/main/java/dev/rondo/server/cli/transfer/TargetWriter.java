@@ -33,33 +33,52 @@ import redis.clients.jedis.util.IOUtils;
 /**
  * Runs commands on the target, each exactly once, and those of a slot in their order. It sends a batch as one
  * transaction for each slot, or as a single transaction if the target has no shards. A transaction that was refused
- * has not run, so it is sent again. An open outcome ends the import, since INCR must not run twice. For one thread.
+ * has not run, so it is sent again. For one thread.
+ *
+ * <p>Each transaction also increments a counter in its slot. The counter tells whether a transaction without a reply
+ * has run, and whether a failover has lost earlier ones.
  */
 final class TargetWriter implements AutoCloseable {
     private static final int MAX_BATCH_COMMANDS = 1000;
     private static final int MAX_BATCH_BYTES = 1 << 20;
     private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final Pattern REFUSAL =
-            Pattern.compile("(EXECABORT .*: )?(TRYAGAIN|CLUSTERDOWN|LOADING|NOREPLICAS) .*");
+    private static final Pattern REFUSAL = Pattern.compile(
+            "(EXECABORT .*: )?(TRYAGAIN|CLUSTERDOWN|LOADING|NOREPLICAS) .*|NOQUORUM .*" + CommitMode.NOTHING_CHANGED);
+
+    /** The commands of a batch for one slot. */
+    private static final class Transaction {
+        final List<SourceCommand> commands = new ArrayList<>();
+        boolean isCounted;
+        boolean isInDoubt;
+
+        /** The run ID of the process that got the transaction and has not answered. */
+        @Nullable String unansweredBy;
+    }
 
     private final Remote target;
     private final CommandTable commands;
+    private final boolean isCluster;
     private final boolean isSharded;
+    private final ScratchKeys scratchKeys = new ScratchKeys();
+    private final Map<Integer, Long> counts = new HashMap<>(); // the transactions that have run, by slot
+    private final Map<HostAndPort, String> runIds = new HashMap<>(); // of the connections
     private final Map<HostAndPort, Connection> connections = new HashMap<>();
     private final Map<Integer, HostAndPort> owners = new HashMap<>(); // from MOVED
     private final Deque<HostAndPort> nodes = new ArrayDeque<>(); // the first one is asked for the other slots
-    private final Map<Integer, List<SourceCommand>> batch = new HashMap<>(); // by slot
+    private final Map<Integer, Transaction> batch = new HashMap<>(); // by slot
     private int batchCommands;
     private long batchBytes;
     private String lastRefusal = "";
-    private @Nullable Object lastReply;
+    private List<?> lastResults = List.of();
 
     TargetWriter(Remote target, CommandTable commands) {
         this.target = target;
         this.commands = commands;
-        this.isSharded = target.isCluster() || isGateway(target);
+        this.isCluster = target.isCluster();
+        this.isSharded = isCluster || isGateway(target);
         nodes.add(target.address());
+        target.primaries().values().forEach(this::noteNode);
     }
 
     private static boolean isGateway(Remote target) {
@@ -75,20 +94,79 @@ final class TargetWriter implements AutoCloseable {
         return isSharded;
     }
 
-    /** Adds a command to the batch. For a sharded target, its keys must have one slot. */
-    void add(SourceCommand command) {
-        int slot = isSharded ? KeySlot.of(commands.keysOf(command.arguments())[0]) : 0;
-        batch.computeIfAbsent(slot, any -> new ArrayList<>()).add(command);
-        batchCommands++;
-        batchBytes += Effects.sizeBytes(command.arguments());
+    private void noteNode(HostAndPort node) {
+        if (!nodes.contains(node)) {
+            nodes.addLast(node);
+        }
     }
 
-    /** Runs the batch and then a command. Returns its reply. */
-    @Nullable Object call(SourceCommand command) throws UnfollowableException {
+    /** A node of the target that answers. The one that the user has named may be gone. */
+    Remote liveNode() throws UnfollowableException {
+        for (int left = 2 * nodes.size(); left > 0; left--) { // the first attempt may have an old connection
+            HostAndPort node = nodes.getFirst();
+            if (connect(node) != null) {
+                return target.at(node);
+            }
+        }
+        throw new UnfollowableException("the target does not answer: " + lastRefusal);
+    }
+
+    /** Adds a command to the batch. For a sharded target, its keys must have one slot. */
+    void add(SourceCommand command) {
+        queue(command).isCounted = true;
+    }
+
+    /** Adds a command that does no harm if it runs twice, or late. It needs no counter. */
+    void addIdempotent(SourceCommand command) {
+        queue(command);
+    }
+
+    private Transaction queue(SourceCommand command) {
+        Transaction transaction = transactionOf(isSharded ? KeySlot.of(commands.keysOf(command.arguments())[0]) : 0);
+        transaction.commands.add(command);
+        batchCommands++;
+        batchBytes += Effects.sizeBytes(command.arguments());
+        return transaction;
+    }
+
+    private Transaction transactionOf(int slot) {
+        return batch.computeIfAbsent(slot, any -> new Transaction());
+    }
+
+    private byte[] counterOf(int slot) {
+        return scratchKeys.inSlot(slot, "count");
+    }
+
+    /** Runs the batch and then a command that changes nothing. Returns its reply. */
+    @Nullable Object read(SourceCommand command) throws UnfollowableException {
         flush();
-        add(command);
+        lastResults = List.of();
+        while (lastResults.isEmpty()) { // the reply can be lost
+            add(command);
+            flush();
+        }
+        return lastResults.get(lastResults.size() - 1);
+    }
+
+    /** Checks that the target still has all transactions. */
+    void checkCounters() throws UnfollowableException {
+        for (int slot : List.copyOf(counts.keySet())) {
+            transactionOf(slot).isCounted = true;
+            batchCommands++;
+            flushIfFull();
+        }
         flush();
-        return lastReply;
+    }
+
+    /** Drops what a failure has left in the batch, and deletes the counters. Only idempotent commands may follow. */
+    void removeCounters() throws UnfollowableException {
+        batch.clear();
+        for (int slot : counts.keySet()) {
+            addIdempotent(SourceCommand.of(0, "DEL", counterOf(slot)));
+            flushIfFull();
+        }
+        flush();
+        counts.clear();
     }
 
     /** Must be called between the transactions of the source. */
@@ -122,34 +200,81 @@ final class TargetWriter implements AutoCloseable {
         if (connection == null) {
             return;
         }
+        String runId = requireNonNull(runIds.get(node));
+        List<List<Object>> replies;
         try {
-            int[] counts = slots.stream()
-                    .mapToInt(slot -> send(connection, requireNonNull(batch.get(slot))))
-                    .toArray();
-            for (int i = 0; i < counts.length; i++) {
-                settle(slots.get(i), connection.getMany(counts[i]));
+            if (!isSharded) {
+                connection.select(0);
+                connection.sendCommand(Protocol.Command.WATCH, counterOf(0));
+                connection.getOne(); // before the transaction is sent: see isFenced
             }
+            List<Integer> sizes = slots.stream()
+                    .map(slot -> send(connection, requestOf(slot)))
+                    .toList();
+            // A node that dies half way may not have replicated what it has answered. So all stay in doubt then.
+            replies = sizes.stream().map(connection::getMany).toList();
         } catch (JedisException e) {
-            throw new UnfollowableException(
-                    "the target " + node + " may or may not have the last writes: " + Remote.reason(e));
+            disconnect(node, e);
+            slots.forEach(slot -> doubt(transactionOf(slot), runId));
+            return;
+        }
+        for (int i = 0; i < slots.size(); i++) {
+            settle(slots.get(i), replies.get(i), runId);
         }
     }
 
-    /** Returns a connection that has just answered; null if the node is away. Nothing is in doubt at this point. */
+    private static void doubt(Transaction transaction, @Nullable String unansweredBy) {
+        if (transaction.isCounted && !transaction.isInDoubt) {
+            transaction.isInDoubt = true;
+            transaction.unansweredBy = unansweredBy;
+        }
+    }
+
+    /** In doubt, only asks for the counter. That is a write, so that it is committed after all earlier ones. */
+    private List<SourceCommand> requestOf(int slot) {
+        Transaction transaction = transactionOf(slot);
+        List<SourceCommand> request = new ArrayList<>();
+        if (transaction.isCounted) {
+            counts.putIfAbsent(slot, 0L);
+            request.add(SourceCommand.of(0, "INCRBY", counterOf(slot), Ascii.decimal(transaction.isInDoubt ? 0 : 1)));
+        }
+        if (!transaction.isInDoubt) {
+            request.addAll(transaction.commands);
+        }
+        return request;
+    }
+
+    /** Returns a connection that has just answered; null if the node is away. */
     private @Nullable Connection connect(HostAndPort node) {
         try {
             Connection connection =
                     connections.computeIfAbsent(node, any -> target.at(node).connection());
             connection.ping();
+            runIds.computeIfAbsent(node, any -> runIdOf(connection));
             return connection;
         } catch (JedisException e) {
-            lastRefusal = node + ": " + Remote.reason(e);
-            IOUtils.closeQuietly(connections.remove(node));
-            owners.values().removeIf(node::equals);
-            nodes.remove(node);
-            nodes.addLast(node);
+            disconnect(node, e);
             return null;
         }
+    }
+
+    private static String runIdOf(Connection connection) {
+        connection.sendCommand(Protocol.Command.INFO, "server");
+        return connection
+                .getBulkReply()
+                .lines()
+                .filter(line -> line.startsWith("run_id:"))
+                .findAny()
+                .orElse("");
+    }
+
+    private void disconnect(HostAndPort node, JedisException reason) {
+        lastRefusal = node + ": " + Remote.reason(reason);
+        IOUtils.closeQuietly(connections.remove(node));
+        runIds.remove(node);
+        owners.values().removeIf(node::equals);
+        nodes.remove(node);
+        nodes.addLast(node);
     }
 
     /** Sends a transaction, and returns the number of its replies. */
@@ -171,28 +296,59 @@ final class TargetWriter implements AutoCloseable {
     }
 
     /** Removes the transaction from the batch if it has run. */
-    private void settle(int slot, List<Object> replies) throws UnfollowableException {
+    private void settle(int slot, List<Object> replies, String runId) throws UnfollowableException {
         if (replies.get(replies.size() - 1) instanceof List<?> results) {
             JedisDataException error = firstError(results);
             if (error != null) {
                 throw new UnfollowableException("a command of the source fails on the target: " + error.getMessage());
             }
-            lastReply = results.get(results.size() - 1);
-            batch.remove(slot);
+            if (transactionOf(slot).isCounted) {
+                settleCounted(slot, results, runId);
+            } else {
+                batch.remove(slot);
+            }
             return;
         }
-        JedisDataException error = requireNonNull(firstError(replies));
+        JedisDataException error = firstError(replies);
+        if (error == null) { // WATCH has stopped it
+            return;
+        }
         lastRefusal = String.valueOf(error.getMessage());
+        boolean hasBegun = !(replies.get(0) instanceof JedisDataException); // without MULTI, commands run one by one
         if (error instanceof JedisRedirectionException moved) {
             owners.put(slot, moved.getTargetNode());
-            if (!nodes.contains(moved.getTargetNode())) {
-                nodes.addLast(moved.getTargetNode());
-            }
-        } else if (replies.get(0) instanceof JedisDataException // without MULTI, later commands may have run
-                || !REFUSAL.matcher(lastRefusal).matches()
-                || lastRefusal.contains(CommitMode.MAY_OR_MAY_NOT)) {
+            noteNode(moved.getTargetNode());
+        } else if (hasBegun && lastRefusal.contains(CommitMode.MAY_OR_MAY_NOT)) {
+            doubt(transactionOf(slot), null);
+        } else if (!hasBegun || !REFUSAL.matcher(lastRefusal).matches()) {
             throw new UnfollowableException("the target answers: " + lastRefusal);
         }
+    }
+
+    private void settleCounted(int slot, List<?> results, String runId) throws UnfollowableException {
+        Transaction transaction = transactionOf(slot);
+        long before = requireNonNull(counts.get(slot));
+        long count = (Long) results.get(1); // after SELECT
+        if (count == before + 1) {
+            counts.put(slot, count);
+            lastResults = transaction.isInDoubt ? List.of() : results;
+            batch.remove(slot);
+        } else if (count != before || !transaction.isInDoubt) {
+            throw new UnfollowableException("the target has lost writes of the import, for example in a failover");
+        } else if (isFenced(transaction, runId)) {
+            transaction.isInDoubt = false;
+        } else {
+            throw new UnfollowableException("the target may still run writes of a lost connection: " + lastRefusal);
+        }
+    }
+
+    /**
+     * Whether a transaction that has not run can't run later, from the buffers of a lost connection. Without shards,
+     * asking for the counter has broken its WATCH. With shards, WATCH would cost a round trip for each slot. So another
+     * process must serve the slot now, and a gateway does not tell that.
+     */
+    private boolean isFenced(Transaction transaction, String runId) {
+        return !isSharded || transaction.unansweredBy == null || (isCluster && !runId.equals(transaction.unansweredBy));
     }
 
     private static @Nullable JedisDataException firstError(List<?> replies) {

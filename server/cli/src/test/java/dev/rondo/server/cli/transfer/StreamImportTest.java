@@ -13,8 +13,11 @@ import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClient;
 
@@ -40,7 +43,7 @@ class StreamImportTest {
                 stream.flush();
                 stream.apply(0, commands("INCR renewed", "PEXPIREAT renewed 9000000000000 GT"));
                 stream.flush();
-                HeldExpiries.release(target, COMMANDS);
+                stream.cleanUp();
 
                 assertEquals("42", client.get("renewed"));
                 assertEquals(9_000_000_000_000L, client.pexpireTime("renewed"));
@@ -48,6 +51,42 @@ class StreamImportTest {
                 assertEquals(1000, (double) client.ttl("relative"), 500);
                 assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("FLUSHALL")));
             }
+        }
+    }
+
+    private static Remote at(int port) {
+        return new Remote(new HostAndPort("127.0.0.1", port), null, null, null);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWriteWithoutAReplyRunsOnce(boolean arrivesLate) throws Exception {
+        try (RondoServer server =
+                        RondoServer.builder().set("cluster-enabled", "no").start();
+                BreakingProxy proxy = new BreakingProxy(server.port(), arrivesLate);
+                TargetWriter writer = new TargetWriter(at(proxy.port()), COMMANDS);
+                RedisClient client = at(server.port()).server(0)) {
+            commands("INCR n").forEach(writer::add);
+            writer.flush();
+            proxy.deliver();
+            writer.checkCounters();
+            writer.removeCounters();
+
+            assertEquals("1", client.get("n"));
+            assertEquals(Set.of("n"), client.keys("*"));
+        }
+    }
+
+    @Test
+    void aTargetThatHasLostAcknowledgedWritesIsNoticed() throws IOException, StartException {
+        try (RondoServer server =
+                        RondoServer.builder().set("cluster-enabled", "no").start();
+                TargetWriter writer = new TargetWriter(at(server.port()), COMMANDS);
+                RedisClient client = at(server.port()).server(0)) {
+            commands("INCR n").forEach(writer::add);
+            writer.flush();
+            client.flushAll();
+            assertThrows(UnfollowableException.class, writer::checkCounters);
         }
     }
 }

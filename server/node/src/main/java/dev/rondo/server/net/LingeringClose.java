@@ -15,20 +15,22 @@ import java.util.function.BooleanSupplier;
  *
  * <ol>
  *   <li>It closes the sending side, and drops all input.
- *   <li>It closes the socket when the client has closed its side, or after five seconds. A node that stops waits
- *       only until the client has stopped sending.
+ *   <li>It closes the socket when the client has closed its side, or has stopped sending, or after 30 s.
  * </ol>
  *
  * <p>Must be the first handler of the pipeline. Confined to the event loop. If the loop ends, the socket closes.
  */
 final class LingeringClose extends ChannelDuplexHandler {
     /** A client has stopped sending if nothing arrives for this time. */
-    private static final long QUIET_MS = 100;
+    private static final long QUIET_MS = 5000;
+    /** The time between two checks. A node that stops closes after the first one without input. */
+    private static final long CHECK_MS = 100;
 
-    private static final long MAX_LINGER_MS = 5000;
+    private static final long MAX_LINGER_MS = 30_000;
 
     private final BooleanSupplier isNodeStopping;
     private long lingeredMs;
+    private long quietMs;
     private boolean isLingering;
     private boolean hasInput; // since the last check
 
@@ -53,15 +55,16 @@ final class LingeringClose extends ChannelDuplexHandler {
     private void closeWhenQuiet(ChannelHandlerContext ctx) {
         hasInput = false;
         Runnable check = () -> {
-            lingeredMs += QUIET_MS;
+            lingeredMs += CHECK_MS;
+            quietMs = hasInput ? 0 : quietMs + CHECK_MS;
             boolean mayWait = lingeredMs < MAX_LINGER_MS && ctx.channel().isOpen();
-            if (mayWait && (hasInput || !isNodeStopping.getAsBoolean())) {
+            if (mayWait && quietMs < (isNodeStopping.getAsBoolean() ? CHECK_MS : QUIET_MS)) {
                 closeWhenQuiet(ctx);
             } else {
                 ctx.close();
             }
         };
-        ctx.executor().schedule(check, QUIET_MS, TimeUnit.MILLISECONDS);
+        ctx.executor().schedule(check, CHECK_MS, TimeUnit.MILLISECONDS);
     }
 
     @Override

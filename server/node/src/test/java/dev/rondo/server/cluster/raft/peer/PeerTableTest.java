@@ -294,10 +294,9 @@ class PeerTableTest {
         assertEquals(9, table.epoch());
         assertEquals(
                 List.of(
-                        new SlotTable.Range(0, 255, List.of(two, one)),
-                        new SlotTable.Range(256, 767, List.of()),
-                        new SlotTable.Range(768, 1023, List.of(one)),
-                        new SlotTable.Range(1024, 16383, List.of())),
+                        new SlotTable.Range(0, 4095, List.of(two, one)),
+                        new SlotTable.Range(4096, 12287, List.of()),
+                        new SlotTable.Range(12288, 16383, List.of(one))),
                 table.ranges(),
                 "a node that is no member any more serves nothing");
     }

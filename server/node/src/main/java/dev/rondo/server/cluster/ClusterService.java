@@ -113,6 +113,7 @@ public final class ClusterService implements AutoCloseable {
     private SlotTable known = SlotTable.NONE; // from before the start
     private Runnable keepFirstTable = () -> {};
     private volatile Runnable keepLaterTable = () -> {};
+    private volatile Runnable renewAllowances = () -> {};
     private volatile Runnable awaitDisk = () -> {};
     private volatile Runnable leaving = () -> {};
     private volatile Runnable notices = () -> {};
@@ -241,7 +242,9 @@ public final class ClusterService implements AutoCloseable {
      * @param timer repeats a task on one thread, and asks for the period in milliseconds after each run
      */
     public void renewAllowances(BiConsumer<LongSupplier, Runnable> timer) {
-        timer.accept(allowances::periodMs, () -> allowances.tick(table, this::reachable));
+        renewAllowances = () -> allowances.tick(table, this::reachable);
+        renewAllowances.run();
+        timer.accept(allowances::periodMs, renewAllowances);
     }
 
     /** Sends the requests that wait for a slot through all gates again. */
@@ -252,15 +255,23 @@ public final class ClusterService implements AutoCloseable {
     /** Sets the table that clients and commands see. Only an authority calls this. */
     public void publish(SlotTable next) {
         SlotTable previous = table;
-        table = next;
+        useTable(next);
         clientRouting.tableChanged(previous, next);
         clientRouting.lookWhoIsGone();
         replication.states().releaseParked();
     }
 
     private void publishAndKeep(SlotTable next) {
-        table = next;
+        useTable(next);
         keepLaterTable.run();
+    }
+
+    private void useTable(SlotTable next) {
+        boolean hasOtherMembers = !next.members().equals(table.members());
+        table = next;
+        if (hasOtherMembers) {
+            renewAllowances.run(); // a write that comes before the next tick must fit a new replica too
+        }
     }
 
     /** Messages to other nodes that do not belong to replication. */

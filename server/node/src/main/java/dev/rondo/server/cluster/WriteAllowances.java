@@ -3,6 +3,7 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.Placement;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
  *       share. So a report may be lost or repeated.
  *   <li>Grants protect the heap. The same reports keep nodes within their limits; see {@link OwnerLimits}.
- *   <li>A node that is gone or silent holds nobody back.
+ *   <li>A node that is gone or silent holds nobody back. Without a grant, only a write that exceeds the whole limit
+ *       of a replica is refused.
  * </ul>
  *
  * <p>Thread-safe. It takes no slot lock, and sends nothing under its own monitor.
@@ -73,7 +75,7 @@ final class WriteAllowances {
         return isBusy || memory.isOver() ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
     }
 
-    /** Measures and reports, if there is news. One thread must call it after each {@link #periodMs}. */
+    /** Measures and reports, if there is news. Must be called after each {@link #periodMs}. */
     void tick(SlotTable table, Supplier<List<Member>> reachable) {
         if (isDue(table)) {
             measure(table, reachable.get()).forEach(bus);
@@ -191,8 +193,18 @@ final class WriteAllowances {
             if (grant != null) {
                 totalBytes = Math.min(totalBytes, grant.getGrantedBytes());
                 atOnceBytes = Math.min(atOnceBytes, grant.getShareBytes());
+            } else {
+                atOnceBytes = Math.min(atOnceBytes, knownLimitBytes(own.table(), replica));
             }
         }
         memory.allowGrowthTo(totalBytes, atOnceBytes);
+    }
+
+    private static long knownLimitBytes(SlotTable table, NodeId node) {
+        return table.placement().shares().stream()
+                .filter(share -> share.id().equals(node) && share.limitBytes() > 0)
+                .mapToLong(Placement.Share::limitBytes)
+                .findAny()
+                .orElse(Long.MAX_VALUE);
     }
 }

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.Placement;
+import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
@@ -90,6 +92,24 @@ class WriteAllowancesTest {
         replica.store(9);
         exchange();
         assertAllowanceIsAbout(7);
+    }
+
+    @Test
+    void beforeItsFirstGrantAReplicaGetsNoWriteBeyondItsLimit() {
+        isCut = true;
+        Node started = new Node(1, Slot.Role.PRIMARY, 3000L * MB);
+        List<NodeId> owners = List.of(started.member.id(), replica.member.id());
+        Placement placement = new Placement(
+                List.of(new Placement.Share(started.member, 3000L * MB), new Placement.Share(replica.member, 30 * MB)),
+                SlotMap.of(slot -> owners));
+        started.allowances.tick(
+                SlotTable.builder(1, members)
+                        .placement(placement)
+                        .owners(0, owners)
+                        .build(),
+                () -> members);
+        assertTrue(started.keyspace.memory().isAllowed(29 * MB));
+        assertFalse(started.keyspace.memory().isAllowed(31 * MB));
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.sun.management.GarbageCollectionNotificationInfo;
 import dev.rondo.server.keyspace.MemoryUse;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryUsage;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -121,19 +122,26 @@ public final class HeapMeter implements AutoCloseable {
         boolean isLatest = info.getGcInfo().getId() >= collector.getCollectionCount();
         if (isLatest && WHOLE.contains(info.getGcAction())) {
             Runtime runtime = Runtime.getRuntime();
-            collected(() -> runtime.totalMemory() - runtime.freeMemory());
+            long leftBytes = Arrays.stream(collector.getMemoryPoolNames())
+                    .map(info.getGcInfo().getMemoryUsageAfterGc()::get)
+                    .mapToLong(MemoryUsage::getUsed)
+                    .sum();
+            collected(leftBytes, () -> runtime.totalMemory() - runtime.freeMemory());
         }
     }
 
     /**
      * Called soon after a collection of all objects.
      *
+     * @param leftBytes what the collection has left. The surplus can't be more. So a large value that has caused the
+     *     collection is no surplus, even if it is not counted yet, or deleted already
      * @param usedBytes tells how much of the heap is in use now. The figure that the collector reports would not do:
      *     clients may have added data since then, and the surplus would seem smaller than it is.
      */
-    synchronized void collected(LongSupplier usedBytes) {
+    synchronized void collected(long leftBytes, LongSupplier usedBytes) {
         long countedBytes = memory.usedBytes(); // first, for the same reason
-        surplus[collections++ % COLLECTIONS] = Math.max(assumedSurplus(), usedBytes.getAsLong() - countedBytes);
+        long uncountedBytes = Math.min(leftBytes, usedBytes.getAsLong() - countedBytes);
+        surplus[collections++ % COLLECTIONS] = Math.max(assumedSurplus(), uncountedBytes);
         measuredAtNs = System.nanoTime();
         measuredWithBytes = memory.dataBytes();
     }

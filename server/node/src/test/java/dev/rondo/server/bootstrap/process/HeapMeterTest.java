@@ -53,6 +53,15 @@ class HeapMeterTest {
     }
 
     @Test
+    void aValueThatCameAndWentSinceTheCollectionDoesNotLowerTheLimit() {
+        for (int i = 0; i < 3; i++) {
+            meter.collected(10 * MB, () -> 60 * MB);
+        }
+        meter.tick();
+        assertEquals(memory.nominalLimitBytes(), memory.limitBytes());
+    }
+
+    @Test
     void aSmallHeapIsFullAtOnceAndNotAtTheNextTick() {
         hold(1);
         growTo(61);
@@ -82,13 +91,13 @@ class HeapMeterTest {
 
     @Test
     void whatCollectionsLeaveBeyondTheAccountCounts() {
-        meter.collected(() -> 0);
+        meter.collected(Long.MAX_VALUE, () -> 0);
         hold(59);
-        meter.collected(() -> 95L * MB);
-        meter.collected(() -> 90L * MB);
+        meter.collected(Long.MAX_VALUE, () -> 95L * MB);
+        meter.collected(Long.MAX_VALUE, () -> 90L * MB);
         meter.tick();
         assertFalse(memory.isHeapFull(), "two collections may have left garbage");
-        meter.collected(() -> 99L * MB);
+        meter.collected(Long.MAX_VALUE, () -> 99L * MB);
         meter.tick();
         assertTrue(memory.isHeapFull());
         hold(50);
@@ -97,7 +106,7 @@ class HeapMeterTest {
 
     private void measureThreeTimes(int megabytes) {
         for (int i = 0; i < 3; i++) {
-            meter.collected(() -> (long) megabytes * MB);
+            meter.collected(Long.MAX_VALUE, () -> (long) megabytes * MB);
         }
         meter.tick();
     }
@@ -146,7 +155,7 @@ class HeapMeterTest {
         meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
         meter.tick();
         assertFalse(memory.isHeapFull());
-        meter.collected(() -> 95L * MB);
+        meter.collected(Long.MAX_VALUE, () -> 95L * MB);
         meter.tick();
         assertTrue(memory.isHeapFull());
     }
@@ -175,7 +184,7 @@ class HeapMeterTest {
     void dataThatComesDuringTheMeasurementDoesNotHideTheSurplus() {
         for (int i = 0; i < 3; i++) {
             hold(20);
-            meter.collected(() -> {
+            meter.collected(Long.MAX_VALUE, () -> {
                 long usedBytes = memory.usedBytes() + 40 * MB;
                 hold(40);
                 return usedBytes;

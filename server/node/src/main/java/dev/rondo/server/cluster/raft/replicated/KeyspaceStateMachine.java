@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
 final class KeyspaceStateMachine implements StateMachine {
     static final int GROUP = 0;
 
+    /** A node is behind when one batch of records has taken this many ticks, which is about a second. */
+    private static final int MAX_BUSY_TICKS = 10;
+
     private static final Logger logger = LoggerFactory.getLogger(KeyspaceStateMachine.class);
 
     private final GroupParts parts;
@@ -55,6 +58,7 @@ final class KeyspaceStateMachine implements StateMachine {
     private CompletableFuture<?> taskAtTick = lastTask;
     private CompletableFuture<?> lastRestore = lastTask;
     private @Nullable MemberId leader;
+    private int busyTicks;
     private boolean leadsWithDirtyKeys;
     private boolean hasDeclined; // since the keys were last clean
     private boolean awaitsReload;
@@ -178,7 +182,8 @@ final class KeyspaceStateMachine implements StateMachine {
 
     /** Brings keys that are not clean a step further. Must be called several times a second, on the raft thread. */
     void tick(RaftNode node) {
-        isBehind = lastTask == taskAtTick && !lastTask.isDone();
+        busyTicks = lastTask == taskAtTick && !lastTask.isDone() ? busyTicks + 1 : 0;
+        isBehind = busyTicks >= MAX_BUSY_TICKS;
         taskAtTick = lastTask;
         if (log.isClean()) {
             hasDeclined = false;
@@ -270,7 +275,7 @@ final class KeyspaceStateMachine implements StateMachine {
 
     /** Whether this node could serve without delay. */
     boolean isReady() {
-        return log.isClean() && !isBehind;
+        return log.isClean() && !isBehind && !parts.databases().isReplaying();
     }
 
     /** The number of records that this node has made as the primary, and rolled back. */

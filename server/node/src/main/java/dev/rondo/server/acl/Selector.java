@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * One set of permissions of a user: commands, keys and channels. A request may run if one selector of its user allows
@@ -183,8 +184,19 @@ final class Selector {
     /** All rules, as ACL LIST shows them. */
     @Override
     public String toString() {
+        return text(keyText());
+    }
+
+    /** All rules, for reading them again. ACL LIST shows the pattern "%RW~*" as "~*", which no pattern may follow. */
+    String exactText() {
+        Stream<String> patterns =
+                keys.stream().map(KeyPattern::toString).map(rule -> rule.equals("~*") ? "%RW~*" : rule);
+        return allKeys ? toString() : text(String.join(" ", patterns.toList()));
+    }
+
+    private String text(String keyRules) {
         List<String> parts = new ArrayList<>();
-        parts.add(keyText());
+        parts.add(keyRules);
         parts.add(allChannels ? "" : "resetchannels");
         parts.add(channelText());
         parts.add(commandText());

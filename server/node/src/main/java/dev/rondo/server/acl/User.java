@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -209,12 +210,16 @@ public final class User {
         return passwordHashes;
     }
 
-    /** The rules that turn a new user into this one, separated by blanks. */
+    /** The rules as ACL LIST shows them, separated by blanks. */
     public String description() {
+        return rules(Selector::toString);
+    }
+
+    private String rules(Function<Selector, String> text) {
         List<String> parts = new ArrayList<>(flags());
         passwordHashes.forEach(hash -> parts.add("#" + hash));
-        parts.add(selectors.get(0).toString());
-        selectors.stream().skip(1).forEach(selector -> parts.add(inParentheses(selector.toString())));
+        parts.add(text.apply(selectors.get(0)));
+        selectors.stream().skip(1).forEach(selector -> parts.add(inParentheses(text.apply(selector))));
         return String.join(" ", parts);
     }
 
@@ -234,6 +239,6 @@ public final class User {
     /** The line for this user in a file of users. */
     @Override
     public String toString() {
-        return "user " + name + " " + description();
+        return "user " + name + " " + rules(Selector::exactText);
     }
 }

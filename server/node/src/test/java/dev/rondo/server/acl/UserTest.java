@@ -219,6 +219,13 @@ class UserTest {
     }
 
     @Test
+    void aPatternForAllKeysCanBeReadAgainWithOthersBehindIt() throws RuleException {
+        User user = user("%RW~* ~a (%R~* %W~* ~b)");
+        String rules = user.toString().substring("user alice ".length());
+        assertEquals(user.description(), user(rules).description());
+    }
+
+    @Test
     void descriptionMakesTheSameUserAgain() throws RuleException {
         String rules = "on >secret ~a %R~b &c +@read -get +config|get +select|0 (~d -@all +set)";
         User user = user(rules);

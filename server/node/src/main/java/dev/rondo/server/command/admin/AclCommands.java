@@ -187,7 +187,7 @@ public final class AclCommands {
     private void list(Call call) {
         List<User> users = access().users().all();
         call.reply().array(users.size());
-        users.forEach(user -> call.reply().bulk(user.toString()));
+        users.forEach(user -> call.reply().bulk("user " + user.name() + " " + user.description()));
     }
 
     private @Nullable User find(byte[] name) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -46,6 +47,7 @@ class ReplicatedCommandsTest {
                         "cluster-enabled no",
                         "commit-mode " + System.getProperty("rondo.commit-mode", "raft"),
                         "enable-debug-command yes",
+                        "enable-admin-command local",
                         "replica-port " + replicaPorts.computeIfAbsent(port, any -> freePort())));
     }
 
@@ -229,13 +231,26 @@ class ReplicatedCommandsTest {
         primary.send("EVAL", "redis.call('INCR', 'a') redis.call('INCR', 'b') while true do end", "0");
         eventually(() -> assertTrue(run(reader, "GET b").contains("BUSY")));
 
-        requireNonNull(old.group()).switchPrimary().join();
+        depose(old);
         primary = connect(group.primary().port());
         run(primary, "INCRBY a 10");
         eventually(() -> assertEquals("[11, null]", run(reader, "MGET a b")));
         assertTrue(run(reader, "INFO raft").contains("raft_checkpoints_loaded:1"));
         run(primary, "CONFIG SET busy-reply-threshold 5000");
         group.awaitWhole();
+    }
+
+    /** Cuts the primary off until the others have a new one. An orderly switch would wait for its requests. */
+    private void depose(RondoServer old) {
+        List<RondoServer> others = group.replicas();
+        List<WireClient> admins =
+                others.stream().map(node -> connect(node.port())).toList();
+        admins.forEach(
+                admin -> assertEquals("OK", run(admin, "RONDO LOCAL; RONDO BREAK-LINK 127.0.0.1:" + old.port())));
+        eventually(() -> assertTrue(
+                others.stream().anyMatch(node -> requireNonNull(node.group()).isPrimary())));
+        admins.forEach(admin -> run(admin, "RONDO HEAL-ALL"));
+        eventually(() -> assertFalse(requireNonNull(old.group()).isPrimary()));
     }
 
     @Test

@@ -188,7 +188,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         pipeline = client.pipelined();
     }
 
-    /** After a failure, waits for the keys that are on their way, whatever becomes of them. */
+    /** After a failure, waits for the keys that are on their way. Ignores their errors. */
     void drain() {
         try {
             pipeline.sync();

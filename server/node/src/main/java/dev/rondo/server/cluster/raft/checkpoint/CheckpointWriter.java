@@ -42,7 +42,7 @@ public final class CheckpointWriter {
     private final Content content;
     private final LongSupplier nanoTime;
     private final CheckpointFolder folder;
-    private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups whose last attempt has failed
+    private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups with a failed last attempt
     private final Set<Integer> unwritable = ConcurrentHashMap.newKeySet(); // those for which the disk was the cause
     private final LongAdder failures = new LongAdder();
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);

@@ -2,8 +2,10 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.datatype.DataTypes;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -80,6 +82,45 @@ public final class Keyspace {
     /** The first slot from {@code from} on that {@link Slot#mayHaveKeys}, served or not; null if there is none. */
     public @Nullable Slot nextWithKeys(int from) {
         return contents.keys.next(from, this::slot, Slot::mayHaveKeys);
+    }
+
+    /** The indexes of the slots that {@link Slot#mayHaveKeys}, as a new set. */
+    public BitSet slotsWithKeys() {
+        return contents.keys.all(this::slot, Slot::mayHaveKeys);
+    }
+
+    /** Replays FLUSHDB in the included slots. Visits only slots with keys. */
+    public void replayFlush(long nowMs, Predicate<Slot> isIncluded) {
+        for (Slot slot = nextWithKeys(0); slot != null; slot = nextWithKeys(slot.index() + 1)) {
+            if (isIncluded.test(slot)) {
+                slot.lock();
+                try {
+                    slot.flush(slot.position().nextVersion(nowMs), false);
+                } finally {
+                    slot.unlock();
+                }
+            }
+        }
+    }
+
+    /** Replays SWAPDB in the included slots. Skips empty pairs, which have nothing that a snapshot still needs. */
+    public void replaySwap(Keyspace other, Predicate<Slot> isIncluded) {
+        BitSet filled = slotsWithKeys();
+        filled.or(other.slotsWithKeys());
+        SlotLocks both = new SlotLocks();
+        for (int i = filled.nextSetBit(0); i >= 0; i = filled.nextSetBit(i + 1)) {
+            if (isIncluded.test(slot(i)) && isIncluded.test(other.slot(i))) {
+                both.clear();
+                both.add(slot(i));
+                both.add(other.slot(i));
+                both.lock();
+                try {
+                    slot(i).swap(other.slot(i));
+                } finally {
+                    both.unlock();
+                }
+            }
+        }
     }
 
     /**

@@ -17,7 +17,6 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.Ascii;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -201,34 +200,15 @@ final class KeyspaceCommands {
         });
     }
 
-    // ---- replay of the AOF, or of the log of a replicated server ----
+    // ---- replay of the AOF ----
 
     private static void replayFlush(Call call, Keyspace keyspace) {
-        for (Slot slot = keyspace.nextWithKeys(0); slot != null; slot = keyspace.nextWithKeys(slot.index() + 1)) {
-            slot.lock();
-            slot.flush(slot.position().nextVersion(call.nowMs()), false);
-            slot.unlock();
-        }
+        keyspace.replayFlush(call.nowMs(), slot -> true);
     }
 
-    /** Visits only slots with keys. Empty ones have nothing that a snapshot still needs. */
     private static void replaySwap(Call call) {
         Keyspace one = call.databases().get(Arguments.toInt(call.argument(1)));
         Keyspace other = call.databases().get(Arguments.toInt(call.argument(2)));
-        BitSet filled = new BitSet();
-        for (Keyspace each : List.of(one, other)) {
-            for (Slot slot = each.nextWithKeys(0); slot != null; slot = each.nextWithKeys(slot.index() + 1)) {
-                filled.set(slot.index());
-            }
-        }
-        SlotLocks both = new SlotLocks();
-        for (int i = filled.nextSetBit(0); i >= 0; i = filled.nextSetBit(i + 1)) {
-            both.clear();
-            both.add(one.slot(i));
-            both.add(other.slot(i));
-            both.lock();
-            one.slot(i).swap(other.slot(i));
-            both.unlock();
-        }
+        one.replaySwap(other, slot -> true);
     }
 }

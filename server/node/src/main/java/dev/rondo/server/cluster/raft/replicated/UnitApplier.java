@@ -12,11 +12,13 @@ import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.BitSet;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -25,6 +27,10 @@ import java.util.stream.Stream;
 /**
  * Runs the effects of a unit under the locks of all their slots. So a reader sees all of them or none. Used by one
  * thread at a time, while no script runs.
+ *
+ * <p>FLUSHDB and SWAPDB lock only slots that have keys or get some, and change only locked slots. A request that ends
+ * after its term can fill another slot meanwhile. Locking it out of order could deadlock, and {@link Rollback} replaces
+ * its keys anyway.
  */
 final class UnitApplier {
     private final Databases databases;
@@ -33,6 +39,7 @@ final class UnitApplier {
     private final Call call;
     private final ReplyWriter reply = new ReplyWriter(1024);
     private final SlotLocks locks = new SlotLocks();
+    private final BitSet swappedDatabases = new BitSet(); // by the present unit
 
     UnitApplier(Databases databases, Supplier<CommandTable> commands, CommandStats stats, KeyspaceLog log) {
         this.databases = databases;
@@ -49,7 +56,11 @@ final class UnitApplier {
     /** @throws IllegalStateException if an effect fails, since this node would then differ from the primary */
     void apply(LogRecord.Unit unit) {
         locks.clear();
+        swappedDatabases.clear();
         unit.effects().forEach(this::addSlots);
+        if (!swappedDatabases.isEmpty()) {
+            addSwappedSlots();
+        }
         locks.lock();
         try {
             for (LogRecord.Effect effect : unit.effects()) {
@@ -68,9 +79,10 @@ final class UnitApplier {
         byte[][] command = effect.command();
         CommandSpec spec = specOf(command);
         if (spec.isWholeKeyspace()) {
-            locks.addAll(database(effect.database()));
+            Keyspace keyspace = database(effect.database());
+            addSlots(keyspace, keyspace.slotsWithKeys());
             for (int argument : spec.databaseArguments()) {
-                locks.addAll(database(Arguments.toInt(command[argument])));
+                swappedDatabases.set(Arguments.toInt(command[argument]));
             }
         } else if (spec.hasKeys()) {
             int other = spec.hasOtherDatabase() ? spec.otherDatabase(command) : -1;
@@ -79,6 +91,18 @@ final class UnitApplier {
                     requireNonNull(spec.keys(command)),
                     other < 0 ? null : database(other));
         }
+    }
+
+    private void addSlots(Keyspace keyspace, BitSet indexes) {
+        indexes.stream().forEach(index -> locks.add(keyspace.slot(index)));
+    }
+
+    /** Swaps can carry a key to the same slot of each swapped database, also a key that this unit writes. */
+    private void addSwappedSlots() {
+        BitSet indexes = new BitSet();
+        locks.all().forEach(slot -> indexes.set(slot.index()));
+        swappedDatabases.stream().forEach(number -> indexes.or(database(number).slotsWithKeys()));
+        swappedDatabases.stream().forEach(number -> addSlots(database(number), indexes));
     }
 
     private Keyspace database(int number) {
@@ -105,10 +129,22 @@ final class UnitApplier {
     private void run(LogRecord.Effect effect, long nowMs) {
         CommandSpec spec = specOf(effect.command());
         Keyspace keyspace = database(effect.database());
+        byte[][] command = effect.command();
+        switch (spec.fullName()) {
+            case "flushdb" -> keyspace.replayFlush(nowMs, Slot::isLockedByMe);
+            case "swapdb" -> {
+                Keyspace one = database(Arguments.toInt(command[1]));
+                one.replaySwap(database(Arguments.toInt(command[2])), Slot::isLockedByMe);
+            }
+            default -> runCommand(spec, keyspace, command, nowMs);
+        }
+    }
+
+    private void runCommand(CommandSpec spec, Keyspace keyspace, byte[][] command, long nowMs) {
         reply.reset();
         reply.clearError();
         call.beginLoading(keyspace, locks.count() == 0 ? keyspace.slot(0) : locks.first(), reply, nowMs);
-        call.command(spec, effect.command());
+        call.command(spec, command);
         try {
             Objects.requireNonNullElse(spec.aofReplay(), spec.body()).run(call);
         } catch (CommandException e) {

@@ -2,9 +2,7 @@ package dev.rondo.server.command;
 
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * costs only a plain increment. Sums may be slightly out of date.
  */
 public final class CommandStats {
-    private final List<Shard> shards = new CopyOnWriteArrayList<>();
+    private volatile Shard[] shards = {}; // replaced under the monitor of this
     private final Map<Shard, Thread> borrowers = new HashMap<>(); // guarded by this
     private final int commands;
 
@@ -28,9 +26,11 @@ public final class CommandStats {
     }
 
     /** Creates a shard for one more thread, which may be an event loop. */
-    public Shard newShard(boolean isEventLoop) {
+    public synchronized Shard newShard(boolean isEventLoop) {
         Shard shard = new Shard(commands, isEventLoop);
-        shards.add(shard);
+        Shard[] more = Arrays.copyOf(shards, shards.length + 1);
+        more[shards.length] = shard;
+        shards = more;
         return shard;
     }
 
@@ -61,6 +61,16 @@ public final class CommandStats {
         return sum;
     }
 
+    /** Whether a command has run or was refused. */
+    boolean isUsed(int command) {
+        for (Shard shard : shards) {
+            if (shard.calls[command] + shard.rejected[command] > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** The durations of a command on all threads; null if it did not run or its durations were not recorded. */
     public @Nullable LatencyHistogram latency(int command) {
         LatencyHistogram sum = null;
@@ -76,7 +86,7 @@ public final class CommandStats {
 
     /** Sets every counter to zero. Increments at the same moment may be lost. */
     public void reset() {
-        shards.forEach(Shard::reset);
+        Arrays.stream(shards).forEach(Shard::reset);
     }
 
     /** The counters of one thread. */

@@ -118,9 +118,9 @@ public final class CommandTable {
     public void forEachUsed(CommandStats stats, UsageVisitor visitor) {
         for (CommandSpec spec : all) {
             int id = spec.id();
-            long calls = stats.sum(shard -> shard.calls(id));
-            long rejected = stats.sum(shard -> shard.rejected(id));
-            if (calls + rejected > 0) {
+            if (stats.isUsed(id)) {
+                long calls = stats.sum(shard -> shard.calls(id));
+                long rejected = stats.sum(shard -> shard.rejected(id));
                 long nanoseconds = stats.sum(shard -> shard.nanoseconds(id));
                 visitor.visit(
                         spec.fullName(), calls, nanoseconds / 1000, rejected, stats.sum(shard -> shard.failed(id)));

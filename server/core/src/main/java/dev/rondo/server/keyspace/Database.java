@@ -68,7 +68,7 @@ public record Database(Keyspace keyspace, int number) {
 
     /** The number of keys in the slots that this node serves as primary, or is just handing over. */
     public long primaryKeys() {
-        return keyspace.tally().sumOfServed(counts().keys);
+        return counts().servedKeys.sum();
     }
 
     /** Like {@link #primaryKeys}, without what unfinished transactions and scripts have changed so far. */
@@ -78,12 +78,12 @@ public record Database(Keyspace keyspace, int number) {
 
     /** The number of the {@link #primaryKeys} that have an expiry. */
     public long primaryExpiring() {
-        return keyspace.tally().sumOfServed(counts().expiring);
+        return counts().servedExpiring.sum();
     }
 
-    /** The same in one slot. */
-    public int primaryExpiring(int slot) {
-        return keyspace.tally().isServed(slot) ? counts().expiring(slot) : 0;
+    /** The first slot from {@code from} on that has such keys; {@link KeySlot#SLOTS} if there is none. */
+    public int nextExpiring(int from) {
+        return keyspace.tally().nextExpiring(counts(), from);
     }
 
     /** A random slot among those of {@link #primaryKeys}, weighted by its number of keys; null if there are no keys. */

@@ -2,18 +2,18 @@ package dev.rondo.server.keyspace;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 
 /**
- * The role and the numbers of keys of each slot, in dense arrays. Adding them up takes microseconds. Asking the 16384
- * slots themselves would stop an event loop for a millisecond, for each DBSIZE and several times for each INFO.
+ * The role and the numbers of keys of each slot, in dense arrays, and their totals. Asking the 16384 slots themselves
+ * would take a millisecond, for each DBSIZE and several times for each INFO.
  *
- * <p>A slot reports under its lock. Readers take no lock, so what they see of a slot may be a moment old. A {@code
- * LongAdder} would be faster to read. But its sum can include the deletion of a key and miss its creation, and so be
- * too low.
+ * <p>A slot reports under its lock. Readers take no lock, so what they see of a slot may be a moment old.
  *
- * <p>All event loops write to the arrays. But they don't queue for one cache line, since each array has a thousand. A
- * line for each slot would save nothing, because any loop may change any slot.
+ * <p>Each block of 256 slots has its own totals, so event loops don't queue for one cache line. A {@code LongAdder}
+ * would avoid that too. But its sum can include the deletion of a key and miss its creation, and so be too low.
  */
 public final class KeyCounts {
     /** What this node has of a slot. */
@@ -25,12 +25,46 @@ public final class KeyCounts {
         INCOMPLETE_REPLICA
     }
 
+    private static final int BLOCK_SLOTS = 256;
+
+    /** A sum over slots, with a part for each block. */
+    static final class Total {
+        private static final int LONGS_PER_CACHE_LINE = 8;
+
+        private final AtomicLongArray parts = new AtomicLongArray(indexOf(KeySlot.SLOTS));
+
+        private static int indexOf(int slot) {
+            return slot / BLOCK_SLOTS * LONGS_PER_CACHE_LINE;
+        }
+
+        private void add(int slot, int more) {
+            if (more != 0) {
+                parts.addAndGet(indexOf(slot), more);
+            }
+        }
+
+        private long ofBlock(int slot) {
+            return parts.get(indexOf(slot));
+        }
+
+        long sum() {
+            long sum = 0;
+            for (int slot = 0; slot < KeySlot.SLOTS; slot += BLOCK_SLOTS) {
+                sum += ofBlock(slot);
+            }
+            return sum;
+        }
+    }
+
     /** The numbers of keys that one database has in each slot. */
     public static final class OfDatabase {
         private final int prefix;
-        final int[] keys = new int[KeySlot.SLOTS];
+        private final int[] keys = new int[KeySlot.SLOTS];
         final int[] publishedKeys = new int[KeySlot.SLOTS]; // without the changes of unfinished requests
-        final int[] expiring = new int[KeySlot.SLOTS];
+        private final int[] expiring = new int[KeySlot.SLOTS];
+        final Total servedKeys = new Total();
+        final Total servedExpiring = new Total();
+        private final Total otherKeys = new Total();
 
         private OfDatabase(int prefix) {
             this.prefix = prefix;
@@ -56,14 +90,45 @@ public final class KeyCounts {
     private static final byte SERVED = (byte) Holding.SERVED.ordinal();
 
     private final byte[] holdings = new byte[KeySlot.SLOTS];
+    private final AtomicIntegerArray slotsByHolding = new AtomicIntegerArray(Holding.values().length);
     private final OfDatabase first = new OfDatabase(0);
     private volatile OfDatabase[] byPrefix = {first}; // both are replaced when a database gets its first key
     private volatile List<OfDatabase> used = List.of(first);
 
-    KeyCounts() {}
+    KeyCounts() {
+        slotsByHolding.set(Holding.NOTHING.ordinal(), KeySlot.SLOTS);
+    }
 
     void noteRole(Slot slot) {
-        holdings[slot.index()] = (byte) holdingOf(slot).ordinal();
+        int index = slot.index();
+        byte before = holdings[index];
+        byte now = (byte) holdingOf(slot).ordinal();
+        if (now == before) {
+            return;
+        }
+        holdings[index] = now;
+        slotsByHolding.incrementAndGet(now);
+        slotsByHolding.decrementAndGet(before);
+        if (now == SERVED || before == SERVED) {
+            int sign = now == SERVED ? 1 : -1;
+            for (OfDatabase each : used) {
+                each.servedKeys.add(index, sign * each.keys[index]);
+                each.servedExpiring.add(index, sign * each.expiring[index]);
+                each.otherKeys.add(index, -sign * each.keys[index]);
+            }
+        }
+    }
+
+    void addKeys(OfDatabase counts, int slot, int more) {
+        counts.keys[slot] += more;
+        (isServed(slot) ? counts.servedKeys : counts.otherKeys).add(slot, more);
+    }
+
+    void addExpiring(OfDatabase counts, int slot, int more) {
+        counts.expiring[slot] += more;
+        if (isServed(slot)) {
+            counts.servedExpiring.add(slot, more);
+        }
     }
 
     private static Holding holdingOf(Slot slot) {
@@ -103,9 +168,10 @@ public final class KeyCounts {
 
     /** Counts a locked slot again after it was emptied or swapped. All its keys have the prefix 0 then. */
     void recount(Slot slot) {
+        int index = slot.index();
         for (OfDatabase each : used) {
-            each.keys[slot.index()] = each == first ? slot.size() : 0;
-            each.expiring[slot.index()] = each == first ? slot.expiring() : 0;
+            addKeys(each, index, (each == first ? slot.size() : 0) - each.keys[index]);
+            addExpiring(each, index, (each == first ? slot.expiring() : 0) - each.expiring[index]);
         }
     }
 
@@ -145,12 +211,16 @@ public final class KeyCounts {
 
     /** The number of slots that this node holds in this way. */
     public int slots(Holding holding) {
-        int wanted = holding.ordinal();
-        int count = 0;
-        for (byte each : holdings) {
-            count += each == wanted ? 1 : 0;
+        return slotsByHolding.get(holding.ordinal());
+    }
+
+    /** The first served slot from {@code from} on with expiring keys; the number of slots if there is none. */
+    int nextExpiring(OfDatabase counts, int from) {
+        int slot = from;
+        while (slot < KeySlot.SLOTS && !(counts.expiring[slot] > 0 && isServed(slot))) {
+            slot += slot % BLOCK_SLOTS == 0 && counts.servedExpiring.ofBlock(slot) == 0 ? BLOCK_SLOTS : 1;
         }
-        return count;
+        return slot;
     }
 
     boolean isServed(int slot) {
@@ -158,7 +228,7 @@ public final class KeyCounts {
     }
 
     long servedKeys() {
-        return used.stream().mapToLong(each -> sumOfServed(each.keys)).sum();
+        return used.stream().mapToLong(each -> each.servedKeys.sum()).sum();
     }
 
     long sumOfServed(int[] counts) {
@@ -172,9 +242,7 @@ public final class KeyCounts {
     long allKeys() {
         long sum = 0;
         for (OfDatabase each : used) {
-            for (int count : each.keys) {
-                sum += count;
-            }
+            sum += each.servedKeys.sum() + each.otherKeys.sum();
         }
         return sum;
     }

@@ -371,7 +371,7 @@ public final class Slot {
     }
 
     private void countKeys(KeyCounts.OfDatabase counts, int more) {
-        counts.keys[index] += more;
+        contents.tally.addKeys(counts, index, more);
         unpublishedSizes |= 1L << counts.prefix();
     }
 
@@ -562,7 +562,7 @@ public final class Slot {
 
     private void countExpiring(Entry entry, int more) {
         expiry.count(more);
-        contents.tally.changing(entry.prefix()).expiring[index] += more;
+        contents.tally.addExpiring(contents.tally.changing(entry.prefix()), index, more);
     }
 
     /** The account of the node. */

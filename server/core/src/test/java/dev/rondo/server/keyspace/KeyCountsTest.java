@@ -44,6 +44,22 @@ class KeyCountsTest {
     }
 
     @Test
+    void theSearchForExpiringKeysFindsOnlyServedSlots() {
+        Keyspace sparse = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 255, 700, 1024, 16383));
+        for (int index : new int[] {255, 700, 1024, 16383}) {
+            sparse.slot(index).become(index == 700 ? Slot.Role.REPLICA : Slot.Role.PRIMARY, true);
+            add(sparse.slot(index), "a", 1000);
+        }
+        Database database = new Database(sparse, 0);
+
+        assertEquals(3, database.primaryExpiring());
+        assertEquals(255, database.nextExpiring(0));
+        assertEquals(1024, database.nextExpiring(256));
+        assertEquals(16383, database.nextExpiring(1025));
+        assertEquals(KeySlot.SLOTS, database.nextExpiring(16384));
+    }
+
+    @Test
     void removedKeysNoLongerCount() {
         first.become(Slot.Role.PRIMARY, true);
         add(first, "a", 1000);

@@ -14,9 +14,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * title. Thread-safe.
  */
 public final class Info {
-    private record Placed(InfoSection section, boolean shownByDefault) {
-        String name() {
-            return section.title().toLowerCase(Locale.ROOT);
+    private record Placed(String name, InfoSection section, boolean shownByDefault) {
+        Placed(InfoSection section, boolean shownByDefault) {
+            this(section.title().toLowerCase(Locale.ROOT), section, shownByDefault);
         }
     }
 

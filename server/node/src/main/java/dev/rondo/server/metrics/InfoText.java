@@ -1,12 +1,10 @@
 package dev.rondo.server.metrics;
 
-import java.util.Locale;
-
 /** Collects the lines of INFO. Confined to one thread. */
 public final class InfoText {
     private static final String[] UNITS = {"B", "K", "M", "G", "T", "P"};
 
-    private final StringBuilder text = new StringBuilder(4096);
+    private final StringBuilder text = new StringBuilder(8192);
 
     void section(String title) {
         if (!text.isEmpty()) {
@@ -32,7 +30,15 @@ public final class InfoText {
 
     /** A number with {@code decimals} digits behind the point. */
     public InfoText field(String name, double value, int decimals) {
-        return field(name, String.format(Locale.ROOT, "%." + decimals + "f", value));
+        return field(name, decimal(value, decimals));
+    }
+
+    /** Rounds to one or more decimals. {@code String.format} would take longer than the rest of a section. */
+    public static String decimal(double value, int decimals) {
+        long scale = (long) Math.pow(10, decimals);
+        long scaled = Math.round(Math.abs(value) * scale);
+        return (value < 0 ? "-" : "") + scaled / scale + "."
+                + Long.toString(scale + scaled % scale).substring(1);
     }
 
     /** An amount of memory: the bytes, and a second field {@code name_human} with a unit. */
@@ -51,7 +57,7 @@ public final class InfoText {
             value /= 1024;
             unit++;
         }
-        return String.format(Locale.ROOT, "%.2f%s", value, UNITS[unit]);
+        return decimal(value, 2) + UNITS[unit];
     }
 
     @Override

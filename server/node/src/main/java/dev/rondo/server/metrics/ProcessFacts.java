@@ -1,13 +1,14 @@
 package dev.rondo.server.metrics;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
 
 /** What the operating system reports about this process; 0 where it reports nothing. Thread-safe. */
 public final class ProcessFacts {
+    private static final int MAX_LINE_BYTES = 512;
     private static final int PAGE_BYTES = 4096;
     private static final double TICKS_PER_SECOND = 100; // USER_HZ, which Linux fixes for /proc
     /** Index of the first CPU time in /proc/self/stat, counted from 0 after the program's name; see proc(5). */
@@ -17,7 +18,7 @@ public final class ProcessFacts {
 
     /** The resident memory of the process in bytes. */
     public static long residentBytes() {
-        String[] words = words(Path.of("/proc/self/statm"));
+        String[] words = read("/proc/self/statm").split(" ", 3);
         return words.length > 1 ? Long.parseLong(words[1]) * PAGE_BYTES : 0;
     }
 
@@ -25,22 +26,16 @@ public final class ProcessFacts {
     public record CpuSeconds(double user, double system, double childUser, double childSystem) {}
 
     public static CpuSeconds cpu() {
-        String[] words = words(Path.of("/proc/self/stat"));
-        int nameEnd = 0;
-        for (int i = 0; i < words.length; i++) {
-            if (words[i].endsWith(")")) {
-                nameEnd = i;
-            }
-        }
-        int first = nameEnd + 1 + USER_TICKS;
-        if (words.length < first + 4) {
+        String line = read("/proc/self/stat");
+        String[] words = line.substring(line.lastIndexOf(')') + 1).trim().split(" ", USER_TICKS + 5);
+        if (words.length < USER_TICKS + 4) {
             return new CpuSeconds(processCpuSeconds(), 0, 0, 0);
         }
         return new CpuSeconds(
-                Long.parseLong(words[first]) / TICKS_PER_SECOND,
-                Long.parseLong(words[first + 1]) / TICKS_PER_SECOND,
-                Long.parseLong(words[first + 2]) / TICKS_PER_SECOND,
-                Long.parseLong(words[first + 3]) / TICKS_PER_SECOND);
+                Long.parseLong(words[USER_TICKS]) / TICKS_PER_SECOND,
+                Long.parseLong(words[USER_TICKS + 1]) / TICKS_PER_SECOND,
+                Long.parseLong(words[USER_TICKS + 2]) / TICKS_PER_SECOND,
+                Long.parseLong(words[USER_TICKS + 3]) / TICKS_PER_SECOND);
     }
 
     private static double processCpuSeconds() {
@@ -69,13 +64,13 @@ public final class ProcessFacts {
                         : 0;
     }
 
-    private static String[] words(Path file) {
-        @Nullable String text;
-        try {
-            text = Files.readString(file);
+    /** The start of a file in /proc. The kernel answers from memory, with a single read. */
+    private static String read(String file) {
+        try (InputStream in = new FileInputStream(file)) {
+            byte[] line = new byte[MAX_LINE_BYTES];
+            return new String(line, 0, Math.max(0, in.read(line)), StandardCharsets.ISO_8859_1);
         } catch (IOException e) { // not Linux
-            return new String[0];
+            return "";
         }
-        return text.trim().split(" ");
     }
 }

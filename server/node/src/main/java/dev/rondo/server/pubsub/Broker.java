@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -26,6 +27,7 @@ public final class Broker implements KeyspaceEvents.Channels {
     private final Topics channels = new Topics();
     private final Topics patterns = new Topics();
     private final AtomicReferenceArray<@Nullable Topics> shards = new AtomicReferenceArray<>(KeySlot.SLOTS);
+    private final AtomicInteger shardChannels = new AtomicInteger();
     private final Relay relay;
     private volatile RemoteSubscribers remote = RemoteSubscribers.NONE;
 
@@ -57,7 +59,7 @@ public final class Broker implements KeyspaceEvents.Channels {
     private Topics shard(int slot) {
         Topics present = shards.get(slot);
         if (present == null) {
-            shards.compareAndSet(slot, null, new Topics());
+            shards.compareAndSet(slot, null, new Topics(shardChannels));
             present = shards.get(slot);
         }
         return present;
@@ -186,9 +188,11 @@ public final class Broker implements KeyspaceEvents.Channels {
 
     /** The number of {@link #names}. */
     public int count(Kind kind) {
-        int[] count = {0};
-        forEach(kind, topics -> count[0] += topics.size());
-        return count[0];
+        return switch (kind) {
+            case CHANNEL -> channels.size();
+            case PATTERN -> patterns.size();
+            case SHARD_CHANNEL -> shardChannels.get();
+        };
     }
 
     private void forEach(Kind kind, Consumer<Topics> action) {

@@ -4,6 +4,7 @@ import dev.rondo.server.keyspace.Key;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /** Subscriptions by name. Names without subscriptions are not kept. Thread-safe. Only changes take a lock. */
@@ -14,11 +15,23 @@ final class Topics {
      */
     private static final int SHRINK_RATIO = 8;
 
+    private final AtomicInteger total;
     private volatile Map<Key, Set<Subscription>> byName = new ConcurrentHashMap<>();
     private int mostNames; // of the present map; guarded by this
 
+    Topics() {
+        this(new AtomicInteger());
+    }
+
+    /** @param total counts the names of several instances together */
+    Topics(AtomicInteger total) {
+        this.total = total;
+    }
+
     synchronized void add(Key name, Subscription subscription) {
+        int before = byName.size();
         byName.computeIfAbsent(name, n -> ConcurrentHashMap.newKeySet(1)).add(subscription);
+        total.addAndGet(byName.size() - before);
         mostNames = Math.max(mostNames, byName.size());
     }
 
@@ -26,6 +39,7 @@ final class Topics {
         Set<Subscription> present = byName.get(name);
         if (present != null && present.remove(subscription) && present.isEmpty()) {
             byName.remove(name);
+            total.decrementAndGet();
             if (byName.size() < mostNames / SHRINK_RATIO) {
                 byName = new ConcurrentHashMap<>(byName); // the old map stays intact for publishers that still read it
                 mostNames = byName.size();

@@ -10,21 +10,24 @@ import java.util.concurrent.ThreadLocalRandom;
  * The stats of INFO about expiring keys in a database.
  *
  * @param expires the number of keys with an expiry
- * @param meanTtlMs their mean time to live, estimated from a sample; 0 if there are none
+ * @param meanTtlMs their mean time to live, estimated from a sample; 0 if the sample has none
  */
 record KeyspaceStats(long expires, long meanTtlMs) {
-    private static final int SAMPLED_SLOTS = 32;
+    private static final int SAMPLES = 16;
+    /** Limits the search if few keys have an expiry. */
+    private static final int MAX_DRAWS = 256;
 
     static KeyspaceStats of(Database database, long nowMs) {
         long expires = database.primaryExpiring();
         long ttlSumMs = 0;
         int sampled = 0;
-        int first = ThreadLocalRandom.current().nextInt(KeySlot.SLOTS);
-        for (int i = 0; expires > 0 && i < KeySlot.SLOTS && sampled < SAMPLED_SLOTS; i++) {
-            int index = (first + i) % KeySlot.SLOTS;
-            long ttlMs = database.primaryExpiring(index) > 0
-                    ? ttlMs(database, database.keyspace().slot(index), nowMs)
-                    : -1;
+        int index = ThreadLocalRandom.current().nextInt(KeySlot.SLOTS);
+        for (int draws = 0; draws < Math.min(expires, MAX_DRAWS) && sampled < SAMPLES; draws++) {
+            index = database.nextExpiring(index + 1);
+            if (index == KeySlot.SLOTS) {
+                index = database.nextExpiring(0) % KeySlot.SLOTS;
+            }
+            long ttlMs = ttlMs(database, database.keyspace().slot(index), nowMs);
             if (ttlMs >= 0) {
                 ttlSumMs += ttlMs;
                 sampled++;

@@ -34,7 +34,6 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -268,7 +267,7 @@ public final class NodeInfo {
     }
 
     private static String percent(long part, long whole) {
-        return String.format(Locale.ROOT, "%.2f%%", whole == 0 ? 0 : 100.0 * part / whole);
+        return InfoText.decimal(whole == 0 ? 0 : 100.0 * part / whole, 2) + "%";
     }
 
     /** Snapshots, the AOF, and the last load. */
@@ -411,19 +410,21 @@ public final class NodeInfo {
                         (name, calls, usec, rejected, failed) -> text.field(
                                 "cmdstat_" + name,
                                 "calls=" + calls + ",usec=" + usec + ",usec_per_call="
-                                        + String.format(Locale.ROOT, "%.2f", calls == 0 ? 0 : (double) usec / calls)
+                                        + InfoText.decimal(calls == 0 ? 0 : (double) usec / calls, 2)
                                         + ",rejected_calls=" + rejected + ",failed_calls=" + failed));
     }
 
     private void latencyStats(InfoText text) {
         List<Double> percentiles = config.get(Config.LATENCY_PERCENTILES);
+        List<String> labels = percentiles.stream()
+                .map(each -> "p" + Percentiles.text(each) + "=")
+                .toList();
         node.get().commands().forEachTimed(commandStats(), (name, histogram) -> {
             StringBuilder line = new StringBuilder();
-            for (double percentile : percentiles) {
-                line.append(line.isEmpty() ? "" : ",")
-                        .append('p')
-                        .append(Percentiles.text(percentile))
-                        .append(String.format(Locale.ROOT, "=%.3f", histogram.percentileNs(percentile) / 1000.0));
+            for (int i = 0; i < labels.size(); i++) {
+                line.append(i == 0 ? "" : ",")
+                        .append(labels.get(i))
+                        .append(InfoText.decimal(histogram.percentileNs(percentiles.get(i)) / 1000.0, 3));
             }
             text.field("latency_percentiles_usec_" + name, line.toString());
         });

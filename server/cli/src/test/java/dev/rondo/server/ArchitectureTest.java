@@ -47,7 +47,7 @@ class ArchitectureTest {
      */
     private static final List<List<String>> LAYERS = List.of(
             // core
-            List.of("resp", "jvm"),
+            List.of("resp", "jvm", "slab"),
             List.of("encoding", "file"),
             List.of("rdb"),
             List.of("datatype"),

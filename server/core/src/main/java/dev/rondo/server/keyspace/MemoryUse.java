@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.jvm.EstimatedSum;
 import dev.rondo.server.resp.MemoryBudget;
+import dev.rondo.server.slab.Slabs;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +44,7 @@ public final class MemoryUse implements MemoryBudget {
     /** Other primaries learn late that a node is full. So it may exceed its limit by the limit divided by this. */
     private static final int TOLERANCE_DIVISOR = 32;
 
+    private final Slabs slabs = new Slabs();
     private final EvictionDebts debts = new EvictionDebts();
     private final SyncBudget syncBudget = new SyncBudget(this);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
@@ -68,6 +70,11 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long heapBytes = Long.MAX_VALUE;
     private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
     private long exceededNs; // guarded by this
+
+    /** The allocator for the keys and values of all slots. */
+    public Slabs slabs() {
+        return slabs;
+    }
 
     /** The memory limit and the rules of eviction. */
     public EvictionRules rules() {

@@ -209,6 +209,13 @@ public final class Call extends Invocation {
         }
     }
 
+    /** For a command that keeps the values of any number of keys. {@link Entry#value} copies a packed one. */
+    public void requireRoomToKeep(Entry entry) {
+        if (entry.unpacked() == null) {
+            requireWorkingRoom(Footprint.of(entry));
+        }
+    }
+
     /** Serializes a value, or rejects the command if there is no room for the payload and for its buffer. */
     public byte[] dump(Entry entry) {
         requireWorkingRoom(2 * Footprint.of(entry));

@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The copy-on-write views of one slot: one for each file that is being written. Immutable. */
 record AttachedViews(CopyOnWriteView[] all) {
@@ -15,9 +16,10 @@ record AttachedViews(CopyOnWriteView[] all) {
         return rest.length == 0 ? NONE : new AttachedViews(rest);
     }
 
-    void adding(byte[] key) {
-        for (CopyOnWriteView view : all) {
-            view.adding(key);
+    /** @param object the value that the key has lost; null if there is none, or if it was packed */
+    void dropped(Entry entry, @Nullable Object object) {
+        for (int i = 0; object != null && i < all.length; i++) {
+            all[i].dropped(entry);
         }
     }
 
@@ -27,10 +29,10 @@ record AttachedViews(CopyOnWriteView[] all) {
         }
     }
 
-    void clearing(Slot slot) {
+    void clearing(Slot slot, long bytes) {
         if (all.length > 0) {
             Entry[] entries = slot.snapshot();
-            Stream.of(all).forEach(view -> view.clearing(entries));
+            Stream.of(all).forEach(view -> view.clearing(entries, bytes));
         }
     }
 

@@ -16,10 +16,7 @@ public interface CopyOnWriteView {
         default void changing(Entry entry) {}
 
         @Override
-        default void adding(byte[] key) {}
-
-        @Override
-        default void clearing(Entry[] all) {}
+        default void clearing(Entry[] all, long bytes) {}
 
         @Override
         default boolean has(Entry entry) {
@@ -33,11 +30,15 @@ public interface CopyOnWriteView {
     /** Called before an entry changes, or when it was removed but is still as it was. */
     void changing(Entry entry);
 
-    /** Called before a key is added. */
-    void adding(byte[] key);
+    /** Called when a key has lost a value that was not packed, and the memory of the node no longer includes it. */
+    default void dropped(Entry entry) {}
 
-    /** Called before all entries are removed. Nobody changes them afterwards. */
-    void clearing(Entry[] all);
+    /**
+     * Called before all entries are removed. Nobody changes them afterwards.
+     *
+     * @param bytes their memory. That of the node no longer includes it
+     */
+    void clearing(Entry[] all, long bytes);
 
     /** Whether the state of the entry is kept, so that the entry may differ from it. */
     boolean has(Entry entry);

@@ -37,6 +37,7 @@ public final class Entry extends HashTable.Node<Entry> {
     long expireAtMs = NO_EXPIRY;
     long version;
     int useMark;
+    int viewEpoch;
 
     Entry(byte[] key, int hash, Object value) {
         super(key, hash);
@@ -215,6 +216,11 @@ public final class Entry extends HashTable.Node<Entry> {
     /** Hybrid-logical-clock timestamp of the last write, set by the primary. */
     public long version() {
         return version;
+    }
+
+    /** The epoch of the slot when the key was added, or when views last heard of it; see {@link Slot#attach}. */
+    public int viewEpoch() {
+        return viewEpoch;
     }
 
     /** When or how often the key was used; see {@link LruLfuClock}. */

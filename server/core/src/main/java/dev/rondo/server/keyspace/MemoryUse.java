@@ -47,6 +47,7 @@ public final class MemoryUse implements MemoryBudget {
     private final Slabs slabs = new Slabs();
     private final EvictionDebts debts = new EvictionDebts();
     private final SyncBudget syncBudget = new SyncBudget(this);
+    private final SnapshotBudget snapshotBudget = new SnapshotBudget(this, System::nanoTime);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
     private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
@@ -223,6 +224,11 @@ public final class MemoryUse implements MemoryBudget {
         return syncBudget;
     }
 
+    /** The room for the old values that snapshots have yet to write. */
+    public SnapshotBudget snapshotBudget() {
+        return snapshotBudget;
+    }
+
     /** Sets what the heap can hold if the JVM needs no more for itself than usual. */
     public void nominalHeapBytes(long bytes) {
         nominalHeapBytes = bytes;
@@ -304,7 +310,7 @@ public final class MemoryUse implements MemoryBudget {
     public boolean tryReserve(long bytes) {
         while (true) {
             long before = reservedBytes.get(); // first, because memory is counted before its reservation ends
-            if (before + bytes > clientLimitBytes() - clientBytes.getAsLong()) {
+            if (before + bytes > clientLimitBytes() - clientBytes.getAsLong() - snapshotBudget.keptBytes()) {
                 return false;
             } else if (reservedBytes.compareAndSet(before, before + bytes)) {
                 return true;

@@ -64,6 +64,7 @@ public final class Slot {
     private final SlotListeners listeners;
     private final SlotDeletions deletions;
     private AttachedViews views = AttachedViews.NONE;
+    private int viewEpoch;
     private final MemoryUse memory;
     private final SlotIndexes contents;
     private long bytes; // of the entries
@@ -460,7 +461,7 @@ public final class Slot {
         announceMove(value);
         Entry entry = new Entry(key, hash, value);
         KeyCounts.OfDatabase counts = contents.tally.changing(entry.prefix()); // first, because it may need memory
-        views.adding(key);
+        entry.viewEpoch = viewEpoch;
         entries.add(entry);
         countKeys(counts, 1);
         contents.keys.add(index);
@@ -477,10 +478,12 @@ public final class Slot {
     /** Replaces the value and keeps the expiry. */
     public void setValue(Entry entry, Object value) {
         keepInViews(entry);
+        Object old = entry.unpacked();
         announceMove(value);
         long before = Footprint.accounted(entry);
         entry.value(value);
         noteValue(entry, before);
+        views.dropped(entry, old == value ? null : old);
     }
 
     /** RENAME and MOVE bring a value from another slot, where a snapshot may still read it. */
@@ -511,6 +514,7 @@ public final class Slot {
     private void keepInViews(Entry entry) {
         assert isLockedByMe();
         views.changing(entry);
+        entry.viewEpoch = viewEpoch;
     }
 
     /** Must be called after the value of an entry was changed in place. */
@@ -617,6 +621,7 @@ public final class Slot {
             countKeys(contents.tally.changing(removed.prefix()), -1);
             keepInViews(removed);
             resized(removed, -Footprint.accounted(removed));
+            views.dropped(removed, removed.unpacked());
             if (removed.hasExpiry()) {
                 countExpiring(removed, -1);
             }
@@ -684,6 +689,8 @@ public final class Slot {
         AttachedViews others = other.views;
         other.views = views;
         views = others;
+        viewEpoch = Math.max(viewEpoch, other.viewEpoch);
+        other.viewEpoch = viewEpoch;
         views.movedTo(this);
         other.views.movedTo(other);
     }
@@ -702,9 +709,10 @@ public final class Slot {
     void removeAll() {
         listeners.clearing(key -> true);
         deletions.noteRemoved(this::snapshot);
-        views.clearing(this);
-        entries.clear();
+        long clearedBytes = bytes;
         resized(-bytes);
+        views.clearing(this, clearedBytes);
+        entries.clear();
         resizedExpiring(-expiringBytes);
         expiry.clear();
         recount();
@@ -712,11 +720,16 @@ public final class Slot {
 
     // ---- snapshots ----
 
-    /** Lets a view keep the present state, until {@link #detach}. Several views can be attached at the same time. */
-    public void attach(CopyOnWriteView view) {
+    /**
+     * Lets a view keep the present state, until {@link #detach}. Several views can be attached at the same time.
+     *
+     * @return a new epoch. Exactly the keys that are unchanged since now have a lower {@link Entry#viewEpoch}
+     */
+    public int attach(CopyOnWriteView view) {
         assert isLockedByMe();
         views = views.with(view);
         view.movedTo(this);
+        return ++viewEpoch;
     }
 
     public void detach(CopyOnWriteView view) {

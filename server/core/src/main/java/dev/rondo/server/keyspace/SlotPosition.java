@@ -18,6 +18,7 @@ public final class SlotPosition {
     private final Slot slot;
     private long sequence;
     private long lastVersion;
+    private int swaps;
     private volatile long acknowledgedSequence;
     private volatile long acknowledgedVersion;
 
@@ -73,6 +74,13 @@ public final class SlotPosition {
     void alignVersions(SlotPosition other) {
         lastVersion = Math.max(lastVersion, other.lastVersion);
         other.lastVersion = lastVersion;
+        swaps++;
+        other.swaps++;
+    }
+
+    /** How often SWAPDB has exchanged the keys. A key of the other database can have the same name and version. */
+    public int swaps() {
+        return swaps;
     }
 
     // ---- acknowledged writes ----

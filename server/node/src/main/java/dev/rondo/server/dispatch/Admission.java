@@ -18,10 +18,13 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
+import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 final class Admission {
     /** Tells a gateway to send the request again over a connection on which it can wait. */
     private static final String TRY_AGAIN = "TRYAGAIN The slot is not free yet";
+
+    private static final long SNAPSHOT_RETRY_MS = 2;
 
     /** Result of the gates for a request. */
     enum Verdict {
@@ -154,20 +159,36 @@ final class Admission {
         return client.isAtReplicaPort() && spec.is(Flag.WRITE) && !(spec.hasKeys() && ownership.isCluster());
     }
 
-    /** Whether a pause holds the request back. If so, the client is suspended. */
+    /** Whether a pause or a snapshot holds the request back. If so, the client is suspended. */
     boolean isHeldBack(Client client, CommandSpec spec, byte[][] arguments) {
-        if (node.pauseGate().isOpen()) {
-            return false;
-        }
-        boolean write = spec.is(Flag.WRITE)
+        return !node.pauseGate().isOpen() && isPaused(client, spec, arguments)
+                || memory.snapshotBudget().holdsWrites() && awaitsSnapshot(client, spec, arguments);
+    }
+
+    private boolean mayWrite(Client client, CommandSpec spec) {
+        return spec.is(Flag.WRITE)
                 || spec.is(Flag.MAY_REPLICATE)
                 || execution.isExec(spec) && client.transaction().writes();
+    }
+
+    private boolean awaitsSnapshot(Client client, CommandSpec spec, byte[][] arguments) {
+        if (!mayWrite(client, spec)) {
+            return false;
+        }
+        Connection connection = client.connection();
+        Future<?> retry =
+                connection.loop().schedule(() -> connection.retry(arguments), SNAPSHOT_RETRY_MS, TimeUnit.MILLISECONDS);
+        connection.suspend(() -> retry.cancel(false));
+        return true;
+    }
+
+    private boolean isPaused(Client client, CommandSpec spec, byte[][] arguments) {
         client.blocked(Blocked.BY_PAUSE);
         Runnable again = () -> {
             client.blocked(null);
             client.connection().retry(arguments);
         };
-        boolean held = node.pauseGate().hold(write, again);
+        boolean held = node.pauseGate().hold(mayWrite(client, spec), again);
         if (held) {
             client.connection().suspend(() -> node.pauseGate().forget(again));
         } else {

@@ -356,9 +356,16 @@ final class CrossSlotRunner {
 
     /** A number that changes with every write to the key, and when the key expires. */
     private long version(Request request, Keyspace copies, Key key) {
-        Entry entry = copies.slotOfStored(key.bytes()).find(key.bytes());
         long version = requireNonNull(request.versions.get(key));
-        return entry != null && entry.isExpired(node.databases().expiryTimeMs(execution.nowMs())) ? -version : version;
+        Slot slot = copies.slotOfStored(key.bytes());
+        slot.lock();
+        try {
+            Entry entry = slot.find(key.bytes());
+            long nowMs = node.databases().expiryTimeMs(execution.nowMs());
+            return entry != null && entry.isExpired(nowMs) ? -version : version;
+        } finally {
+            slot.unlock();
+        }
     }
 
     /** Whether a watched key has changed, or may have changed on another node. All watched slots are reserved. */

@@ -194,6 +194,7 @@ public final class Storage {
 
     /** Called ten times a second. */
     public void tick() {
+        databases.memory().snapshotBudget().tick();
         snapshots.tick();
         aof.tick();
     }

@@ -116,6 +116,7 @@ final class SourceApplier {
 
     private boolean isHeldBack() {
         return !node.pauseGate().isOpen()
+                || databases.memory().snapshotBudget().holdsWrites()
                 || node.storage().aof().hasFailed()
                 || node.commitMode().refusesWrite(databases.get(0).slot(0));
     }

@@ -10,8 +10,8 @@ import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.persistence.snapshot.ServedSnapshot;
+import dev.rondo.server.persistence.snapshot.SnapshotMemoryException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -60,7 +60,6 @@ final class SnapshotSession implements SnapshotLink {
     private CommonCut.@Nullable Mark mark;
     private @Nullable WriteProgress includedWrites;
     private boolean isHolding;
-    private long reservedBytes;
     private String withoutSnapshot = "no snapshot was taken";
 
     SnapshotSession(SnapshotSessions owner, boolean withTls) {
@@ -117,6 +116,10 @@ final class SnapshotSession implements SnapshotLink {
                     return;
                 } catch (IOException e) {
                     fail(e);
+                } catch (SnapshotMemoryException e) {
+                    log.warn("A snapshot is given up: it is read too slowly for the changes of its keys");
+                    fail(new UnavailableException(
+                            "the snapshot was read too slowly, and its old values do not fit into memory", e));
                 } catch (RuntimeException | Error e) {
                     fail(new IOException("the snapshot has failed: " + e, e));
                     Guard.tell(log, "A snapshot has failed", e);
@@ -134,7 +137,7 @@ final class SnapshotSession implements SnapshotLink {
         long startNs = System.nanoTime();
         try {
             while (unanswered == null) {
-                reserveMemory();
+                checkMemory();
                 if (System.nanoTime() - startNs > MAX_IDLE_NS) {
                     throw new InterruptedIOException();
                 }
@@ -146,18 +149,10 @@ final class SnapshotSession implements SnapshotLink {
         }
     }
 
-    /** Old values count as the memory of a client. They may take half of that, so that other clients go on. */
-    private void reserveMemory() throws UnavailableException {
-        MemoryUse memory = databases.memory();
-        long bytes = snapshot == null ? 0 : snapshot.copiedBytes();
-        if (bytes <= reservedBytes) {
-            memory.release(reservedBytes - bytes);
-        } else if (bytes > memory.clientLimitBytes() / 2 || !memory.tryReserve(bytes - reservedBytes)) {
-            log.warn("A snapshot is given up: it is read too slowly, and keeps {} bytes of old values", bytes);
-            throw new UnavailableException(
-                    "the snapshot was read too slowly, and its old values do not fit into memory");
+    private void checkMemory() {
+        if (snapshot != null) {
+            snapshot.checkMemory();
         }
-        reservedBytes = bytes;
     }
 
     private void answer(byte[] reply) throws IOException {
@@ -243,7 +238,7 @@ final class SnapshotSession implements SnapshotLink {
             if (writes == null || owner.isInDoubt() || System.nanoTime() - startNs > MAX_COMMIT_NS) {
                 throw new UnavailableException("no majority has committed the last writes of the snapshot");
             }
-            reserveMemory();
+            checkMemory();
             Thread.sleep(CHECK_MS);
         }
     }
@@ -286,8 +281,6 @@ final class SnapshotSession implements SnapshotLink {
         }
         snapshot = null;
         mark = null;
-        databases.memory().release(reservedBytes);
-        reservedBytes = 0;
     }
 
     /** Cuts the file into replies. */

@@ -102,9 +102,13 @@ final class WorkingSet {
         for (int i = 0; i < reservations.size(); i++) {
             Reservation reservation = reservations.get(i);
             Slot slot = keyspace.slot(reservation.slot());
-            List<byte[][]> commands = changed.get(i).keys.stream()
-                    .map(key -> effect(slot, key.bytes()))
-                    .toList();
+            List<byte[][]> commands = new ArrayList<>();
+            slot.lock();
+            try {
+                changed.get(i).keys.forEach(key -> commands.add(effect(slot, key.bytes())));
+            } finally {
+                slot.unlock();
+            }
             if (!commands.isEmpty()) {
                 effects.add(new SlotEffects(reservation, commands));
             }

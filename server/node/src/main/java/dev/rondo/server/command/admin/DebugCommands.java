@@ -220,7 +220,7 @@ public final class DebugCommands {
     }
 
     /**
-     * As in Redis, the reply is a line for humans. The address is an identity hash code, as a JVM has no fixed ones.
+     * As in Redis, the reply is a line for humans. Values have no fixed address, so it shows the version.
      */
     private static void object(Call call, byte[] key) {
         Slot slot = call.keyspace().slotOf(key);
@@ -240,7 +240,7 @@ public final class DebugCommands {
         return String.format(
                 Locale.ROOT,
                 "Value at:0x%x refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d",
-                System.identityHashCode(entry),
+                entry.version(),
                 DataType.encoding(entry.value()),
                 form.size(),
                 entry.useMark() & LRU_MASK,

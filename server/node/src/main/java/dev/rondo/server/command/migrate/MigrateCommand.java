@@ -133,11 +133,16 @@ public final class MigrateCommand {
             Entry entry = call.read(key);
             if (entry != null && seen.add(new Key(key))) {
                 byte[] payload = call.dump(entry);
-                Migration.Origin origin = new Migration.Origin(key, entry, entry.version(), entry.expireAtMs());
+                Migration.Origin origin =
+                        new Migration.Origin(key, swaps(call, key), entry.version(), entry.expireAtMs());
                 items.add(new Migration.Item(origin, payload));
             }
         }
         return items;
+    }
+
+    private static int swaps(Call call, byte[] key) {
+        return call.slotOf(key).position().swaps();
     }
 
     // ---- second run ----
@@ -163,7 +168,7 @@ public final class MigrateCommand {
         int kept = 0;
         for (Migration.Origin each : sent) {
             Entry present = call.peek(each.key());
-            if (present == each.entry() && present.version() == each.version()) {
+            if (present != null && present.version() == each.version() && swaps(call, each.key()) == each.swaps()) {
                 call.delete(each.key());
                 effect.add(each.key());
             } else if (present != null || !isOver(call, each)) {

@@ -37,10 +37,10 @@ final class Migration {
     /**
      * The state of a key when its value was serialized. It shows whether the key was written to since.
      *
-     * @param entry the entry that held the key; only its identity is used
+     * @param swaps how often its slot had exchanged its keys with another database
      * @param expireAtMs Unix time in milliseconds, or {@link Entry#NO_EXPIRY}
      */
-    record Origin(byte[] key, Entry entry, long version, long expireAtMs) {}
+    record Origin(byte[] key, int swaps, long version, long expireAtMs) {}
 
     /** A key to send, and its value in the format of DUMP. */
     record Item(Origin origin, byte[] payload) {}

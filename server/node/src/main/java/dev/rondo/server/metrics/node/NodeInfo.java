@@ -13,6 +13,7 @@ import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.keyspace.TrackingTable;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
@@ -283,10 +284,11 @@ public final class NodeInfo {
         boolean isRewriting = rewrites.isRunning();
         boolean isRetryScheduled = !isRewriting && aof.hasFailedToBegin();
         Storage.Load load = storage.lastLoad();
+        SnapshotBudget snapshotBudget = node.get().databases().memory().snapshotBudget();
         text.field("loading", storage.isLoading() ? 1 : 0)
                 .field("async_loading", 0)
                 .field("current_cow_peak", 0)
-                .field("current_cow_size", 0)
+                .field("current_cow_size", snapshotBudget.keptBytes())
                 .field("current_cow_size_age", 0)
                 .field("current_fork_perc", 0.0, 2)
                 .field("current_save_keys_processed", snapshots.keysWritten())
@@ -312,7 +314,8 @@ public final class NodeInfo {
                 .field("aof_last_write_status", aof.hasFailed() ? "err" : "ok")
                 .field("aof_last_cow_size", 0)
                 .field("module_fork_in_progress", 0)
-                .field("module_fork_last_cow_size", 0);
+                .field("module_fork_last_cow_size", 0)
+                .field("snapshots_out_of_memory", snapshotBudget.givenUp());
         if (aof.isEnabled()) {
             text.field("aof_current_size", aof.bytes())
                     .field("aof_base_size", aof.baseBytes())

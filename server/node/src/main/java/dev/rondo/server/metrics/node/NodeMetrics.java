@@ -163,6 +163,10 @@ public final class NodeMetrics {
                         "When the last snapshot was complete",
                         snapshots.savedAtMs() / MS_PER_S)
                 .gauge("rondo_snapshot_failed", "Whether the last snapshot has failed", snapshots.hasFailed())
+                .counter(
+                        "rondo_snapshots_out_of_memory",
+                        "Snapshots that were given up because keys changed too fast",
+                        node.databases().memory().snapshotBudget().givenUp())
                 .gauge(
                         "rondo_snapshot_missing_changes",
                         "Changes since the last snapshot",

@@ -3,8 +3,10 @@ package dev.rondo.server.persistence.snapshot;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -14,7 +16,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * the same from fork(). Here, each slot copies a key before the first change of it, until the file has the slot.
  *
  * <p>The file gets the copies first, after each part of a slot. So only those of the last milliseconds need memory.
+ * If the file is slower than the changes, the {@link SnapshotBudget} bounds them.
  */
 final class KeyspaceSnapshot {
 
@@ -38,10 +40,11 @@ final class KeyspaceSnapshot {
     private final boolean hasVersions;
     private final List<DatabaseSnapshot> databases = new ArrayList<>();
     private final AtomicLong keysWritten = new AtomicLong();
-    private final AtomicLong copiedBytes = new AtomicLong();
+    private final SnapshotBudget.Account account;
 
-    private KeyspaceSnapshot(boolean hasVersions) {
+    private KeyspaceSnapshot(boolean hasVersions, MemoryUse memory) {
         this.hasVersions = hasVersions;
+        this.account = memory.snapshotBudget().open(this::drop);
     }
 
     /**
@@ -57,7 +60,7 @@ final class KeyspaceSnapshot {
     /** As the other method, for the slots that {@code choice} returns for each locked keyspace. */
     static KeyspaceSnapshot take(
             Databases databases, boolean hasVersions, Function<Keyspace, List<Slot>> choice, Runnable then) {
-        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions);
+        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions, databases.memory());
         databases.withAll(all -> {
             SlotLocks locks = new SlotLocks();
             all.forEach(locks::addAll);
@@ -75,9 +78,9 @@ final class KeyspaceSnapshot {
         return snapshot;
     }
 
-    /** Takes the snapshot of some locked slots of a keyspace, with the versions of the keys. */
+    /** Takes the snapshot of one or more locked slots of a keyspace, with the versions of the keys. */
     static KeyspaceSnapshot ofLocked(List<Slot> locked) {
-        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(true);
+        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(true, locked.get(0).memory());
         snapshot.add(locked);
         return snapshot;
     }
@@ -97,11 +100,7 @@ final class KeyspaceSnapshot {
         Queue<EncodedKeys.Copy> copies = new ConcurrentLinkedQueue<>();
         for (Slot slot : all) {
             if (counts.keys(slot.index()) > 0) { // an empty slot had nothing, whatever it gets later
-                Consumer<EncodedKeys.Copy> queue = copy -> {
-                    copiedBytes.addAndGet(copy.ownBytes());
-                    copies.add(copy);
-                };
-                slots.add(new SlotSnapshot(slot, counts.prefix(), queue, copiedBytes::addAndGet));
+                slots.add(new SlotSnapshot(slot, counts.prefix(), copies::add, account));
                 keys += counts.keys(slot.index());
                 expiring += counts.expiring(slot.index());
             }
@@ -109,9 +108,11 @@ final class KeyspaceSnapshot {
         databases.add(new DatabaseSnapshot(database, keys, expiring, slots, copies));
     }
 
-    /** The memory of the old values and emptied slots that wait to be written, and of the keys that have changed. */
-    long copiedBytes() {
-        return copiedBytes.get();
+    /** Throws {@link SnapshotMemoryException} if the snapshot was given up. */
+    void checkMemory() {
+        if (account.isGivenUp()) {
+            throw new SnapshotMemoryException();
+        }
     }
 
     /** The number of keys. */
@@ -145,6 +146,7 @@ final class KeyspaceSnapshot {
             }
         }
         output.pass();
+        checkMemory();
         output.encoded.writeTo(file);
     }
 
@@ -175,9 +177,11 @@ final class KeyspaceSnapshot {
             for (DatabaseSnapshot each : databases) {
                 while (!each.copies.isEmpty()) {
                     select(each); // if this fails, drop() must still find the copy
-                    EncodedKeys.Copy copy = each.copies.remove();
-                    copiedBytes.addAndGet(-copy.ownBytes());
-                    encoded.add(copy, file);
+                    checkMemory();
+                    EncodedKeys.Copy copy = each.copies.poll();
+                    if (copy != null) { // otherwise another thread has just dropped the snapshot
+                        account.advanced(Math.max(copy.ownBytes(), encoded.add(copy, file)));
+                    }
                     encoded.writeIfEnough(file);
                 }
             }
@@ -187,7 +191,7 @@ final class KeyspaceSnapshot {
         }
     }
 
-    /** Frees the slots and copies that are not written yet, after a failure. */
+    /** Frees the slots and copies that are not written yet. Any thread may call it if the snapshot is given up. */
     void drop() {
         for (DatabaseSnapshot database : databases) {
             for (SlotSnapshot slot : database.slots) {
@@ -199,5 +203,6 @@ final class KeyspaceSnapshot {
                 copy.release();
             }
         }
+        account.close();
     }
 }

@@ -182,9 +182,9 @@ public final class ServedSnapshot implements AutoCloseable {
         return keys.keysWritten();
     }
 
-    /** The memory of the old values that wait to be written. */
-    public long copiedBytes() {
-        return keys.copiedBytes();
+    /** Throws {@link SnapshotMemoryException} if the snapshot was given up. */
+    public void checkMemory() {
+        keys.checkMemory();
     }
 
     KeyspaceSnapshot keyspace() {

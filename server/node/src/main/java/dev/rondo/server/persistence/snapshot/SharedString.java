@@ -80,10 +80,7 @@ final class SharedString implements EncodedKeys.Copy, CopyOnWriteView {
     }
 
     @Override
-    public void adding(byte[] added) {}
-
-    @Override
-    public void clearing(Entry[] all) {}
+    public void clearing(Entry[] all, long bytes) {}
 
     @Override
     public boolean has(Entry any) {

@@ -6,11 +6,14 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,37 +43,33 @@ final class SlotSnapshot implements CopyOnWriteView {
     /** A longer string is compressed without the lock, since 100 MB take about a second. */
     private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
 
-    /** What a key takes in a {@link KeySet} besides its own bytes, roughly. */
-    private static final int SETTLED_KEY_BYTES = 40;
-
     private final int prefix;
     private final int keys;
-    private final LongConsumer kept;
+    private final int epoch;
+    private final SnapshotBudget.Account account;
     private final Consumer<EncodedKeys.Copy> copies;
     private volatile Slot home;
-    private @Nullable KeySet settled; // the keys that are copied, and those that were added later; null if none
-    private long keptBytes; // of settled and cleared
+    private @Nullable Map<Key, CountedCopy> shared; // the copies of large values that their keys still have
+    private long clearedBytes;
     private long cursor; // of the scan that writes a large slot
     private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
     private int next; // index in cleared
     private boolean hasDeferred; // whether the present part has passed a value to the copies
     private boolean isDetached; // the slot does not show this snapshot any more
-    private boolean isOutOfMemory; // a key has changed that could not be copied
 
     /**
      * Keeps the present state of a locked slot.
      *
      * @param prefix the {@link Entry#prefix} of the keys
      * @param copies receives keys before they change. Called under the slot's lock, so it must not block
-     * @param kept receives each change of the memory that this snapshot keeps besides the copies. Must not block
      */
-    SlotSnapshot(Slot home, int prefix, Consumer<EncodedKeys.Copy> copies, LongConsumer kept) {
-        this.kept = kept;
+    SlotSnapshot(Slot home, int prefix, Consumer<EncodedKeys.Copy> copies, SnapshotBudget.Account account) {
+        this.account = account;
         this.copies = copies;
         this.prefix = prefix;
         this.keys = keysIn(home);
         this.home = home;
-        home.attach(this);
+        this.epoch = home.attach(this);
     }
 
     private int keysIn(Slot slot) {
@@ -93,53 +92,52 @@ final class SlotSnapshot implements CopyOnWriteView {
     public void changing(Entry entry) {
         try {
             if (!has(entry)) {
-                settle(entry.key(), entry.hash());
-                copies.accept(EncodedKeys.Copy.of(home, entry));
+                boolean isShared = isLarge(entry.unpacked());
+                CountedCopy copy =
+                        new CountedCopy(EncodedKeys.Copy.of(home, entry), isShared ? Footprint.of(entry) : 0, account);
+                copies.accept(copy);
+                if (isShared) {
+                    shared = shared == null ? new HashMap<>() : shared;
+                    shared.put(new Key(entry.key()), copy);
+                }
             }
         } catch (OutOfMemoryError e) { // the snapshot fails, and not the client's command
-            isOutOfMemory = true;
+            account.giveUp();
+        }
+    }
+
+    private static boolean isLarge(@Nullable Object value) {
+        return value instanceof Value collection
+                ? EncodedKeys.isLarge(collection)
+                : value != null && StringValue.length(value) > MAX_LOCKED_STRING_BYTES;
+    }
+
+    @Override
+    public void dropped(Entry entry) {
+        try {
+            CountedCopy copy = shared == null ? null : shared.remove(new Key(entry.key()));
+            if (copy != null) {
+                copy.dropped();
+            }
+        } catch (OutOfMemoryError e) {
+            account.giveUp();
         }
     }
 
     @Override
-    public void adding(byte[] key) {
-        int hash = HashTable.hash(key);
-        if (StoredKey.databaseOf(key) == prefix && !isWritten(hash)) {
-            settle(key, hash);
-        }
-    }
-
-    /** Notes that the file needs no more of this key from the slot. */
-    private void settle(byte[] key, int hash) {
-        if (settled == null) {
-            settled = new KeySet();
-        }
-        if (settled.add(key, hash)) {
-            keep((long) key.length + SETTLED_KEY_BYTES);
-        }
-    }
-
-    private void keep(long bytes) {
-        keptBytes += bytes;
-        kept.accept(bytes);
-    }
-
-    @Override
-    public void clearing(Entry[] all) {
+    public void clearing(Entry[] all, long bytes) {
         cleared = all;
-        keep(all.length == 0 ? 0 : Math.round((double) home.bytes() * keysIn(home) / all.length)); // its share
+        clearedBytes = all.length == 0 ? 0 : Math.round((double) bytes * keysIn(home) / all.length); // its share
+        account.removed(clearedBytes);
         detach();
     }
 
     @Override
     public boolean has(Entry entry) {
-        return isOutOfMemory
-                || entry.prefix() != prefix
-                || isWritten(entry.hash())
-                || settled != null && settled.contains(entry);
+        return entry.viewEpoch() >= epoch || entry.prefix() != prefix || isWritten(entry.hash()) || account.isGivenUp();
     }
 
-    /** Whether the scan has passed the keys with this hash. So no entry needs a mark. */
+    /** Whether the scan has passed the keys with this hash. */
     private boolean isWritten(int hash) {
         return HashTable.hasPassed(cursor, hash);
     }
@@ -156,17 +154,17 @@ final class SlotSnapshot implements CopyOnWriteView {
      * short times.
      *
      * @param output called after each part of a large slot
-     * @throws IllegalStateException if there was not enough memory to copy a key
+     * @throws SnapshotMemoryException if the snapshot was given up
      */
     void write(EncodedKeys to, Output output) throws IOException {
         if (!encodeSmall(to)) {
             while (encodePart(to)) {
                 output.pass();
             }
+            drop();
         }
-        keep(-keptBytes);
-        if (isOutOfMemory) {
-            throw new IllegalStateException("there is not enough memory to keep the old value of a key");
+        if (account.isGivenUp()) {
+            throw new SnapshotMemoryException();
         }
     }
 
@@ -178,6 +176,7 @@ final class SlotSnapshot implements CopyOnWriteView {
                 return false;
             }
             slot.forEach(entry -> encode(entry, to));
+            account.advanced(slot.bytes());
             detach();
             return true;
         } finally {
@@ -192,11 +191,12 @@ final class SlotSnapshot implements CopyOnWriteView {
         Slot slot = lock();
         try {
             Entry[] all = cleared;
-            boolean hasMore = true;
+            boolean hasMore = !account.isGivenUp();
             hasDeferred = false;
             for (int i = 0; i < PART_STEPS && hasMore && to.size() < end && !hasDeferred; i++) {
                 hasMore = all == null ? scanNext(slot, encoder) : takeNext(all, encoder);
             }
+            account.advanced(PART_BYTES);
             return hasMore;
         } finally {
             slot.unlock();
@@ -230,9 +230,7 @@ final class SlotSnapshot implements CopyOnWriteView {
             return;
         }
         Object value = entry.value();
-        if (value instanceof Value collection
-                ? EncodedKeys.isLarge(collection)
-                : StringValue.length(value) > MAX_LOCKED_STRING_BYTES) {
+        if (isLarge(value)) {
             copies.accept(
                     value instanceof RawString string
                             ? new SharedString(home, entry, string)
@@ -243,10 +241,13 @@ final class SlotSnapshot implements CopyOnWriteView {
         }
     }
 
-    /** Gives this slot up, if the snapshot has failed. */
+    /** Frees what is kept of this slot. Any thread may call it after the snapshot was given up. */
     void drop() {
         Slot slot = lock();
         try {
+            cleared = null;
+            account.removed(-clearedBytes);
+            clearedBytes = 0;
             if (!isDetached) {
                 detach();
             }

@@ -48,6 +48,7 @@ public final class Snapshots {
     private volatile long tookNs = -1;
     private final AtomicInteger starts = new AtomicInteger();
     private volatile boolean hasSaved;
+    private volatile boolean stopsWrites; // a failure since the last file had another cause than a burst of writes
     private volatile boolean hasFailed;
     private boolean isScheduled; // guarded by this
     private volatile boolean isOver; // the node stops; written under the monitor of this
@@ -95,6 +96,9 @@ public final class Snapshots {
         } catch (SnapshotCancelledException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
+            if (!(e instanceof SnapshotMemoryException)) {
+                stopsWrites = true;
+            }
             hasFailed = true;
             tookNs = System.nanoTime() - startedNs;
             throw e;
@@ -128,6 +132,7 @@ public final class Snapshots {
             savedFlushes = flushes;
             presentFlushes = NONE;
             hasSaved = true;
+            stopsWrites = false;
             hasFailed = false;
             tookNs = System.nanoTime() - startedNs;
             log.info(
@@ -228,7 +233,7 @@ public final class Snapshots {
 
     /** The error for writes if the last snapshot has failed and the configuration says so; otherwise null. */
     public @Nullable String refusal() {
-        return hasFailed && config.get(Config.STOP_WRITES_ON_SAVE_ERROR) && config.savesKeys() ? REFUSAL : null;
+        return stopsWrites && config.get(Config.STOP_WRITES_ON_SAVE_ERROR) && config.savesKeys() ? REFUSAL : null;
     }
 
     public boolean hasFailed() {

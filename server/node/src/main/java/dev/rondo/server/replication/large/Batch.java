@@ -8,8 +8,9 @@ import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,7 @@ final class Batch implements CopyOnWriteView {
     private final PieceSender sender;
     private final ArrayDeque<FrozenValue> unsent = new ArrayDeque<>();
     /** The unsent values that still read from their entries. */
-    private final IdentityHashMap<Entry, FrozenValue> attached = new IdentityHashMap<>();
+    private final Map<Key, FrozenValue> attached = new HashMap<>();
 
     private final ArrayDeque<byte[]> changes = new ArrayDeque<>();
     private long heldBytes; // of the changes
@@ -47,7 +48,7 @@ final class Batch implements CopyOnWriteView {
             if (entry != null) { // otherwise the peer has been told of the deletion
                 FrozenValue value = new FrozenValue(entry);
                 unsent.add(value);
-                attached.put(entry, value);
+                attached.put(key, value);
             }
         }
         slot.attach(this);
@@ -84,7 +85,7 @@ final class Batch implements CopyOnWriteView {
         if (value == null) {
             sendChanges();
         } else if (!sender.sendNext(slot, value, stream)) {
-            attached.remove(unsent.remove().entry);
+            attached.remove(new Key(unsent.remove().key));
         }
         return !unsent.isEmpty() || !changes.isEmpty();
     }
@@ -127,7 +128,7 @@ final class Batch implements CopyOnWriteView {
 
     @Override
     public void changing(Entry entry) {
-        FrozenValue value = attached.remove(entry);
+        FrozenValue value = attached.remove(new Key(entry.key()));
         if (value != null) {
             try {
                 value.pieces.detach();
@@ -139,14 +140,13 @@ final class Batch implements CopyOnWriteView {
 
     @Override
     public boolean has(Entry entry) {
-        return !attached.containsKey(entry);
+        return !attached.containsKey(new Key(entry.key()));
     }
 
     @Override
-    public void adding(byte[] key) {}
-
-    @Override
-    public void clearing(Entry[] all) {}
+    public void clearing(Entry[] all, long bytes) {
+        attached.clear(); // nobody changes these values any more
+    }
 
     @Override
     public void movedTo(Slot home) {

@@ -5,7 +5,6 @@ import dev.rondo.server.keyspace.Entry;
 
 /** The state that a key had when its {@link Batch} began, and how much of it is sent. Needs the slot's lock. */
 final class FrozenValue {
-    final Entry entry;
     final byte[] key;
     final long version;
     final long expireAtMs;
@@ -13,7 +12,6 @@ final class FrozenValue {
     long sentPieces;
 
     FrozenValue(Entry entry) {
-        this.entry = entry;
         this.key = entry.key();
         this.version = entry.version();
         this.expireAtMs = entry.expireAtMs();

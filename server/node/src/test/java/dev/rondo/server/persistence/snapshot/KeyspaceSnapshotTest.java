@@ -2,28 +2,39 @@ package dev.rondo.server.persistence.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A file has all keys of one moment, each once, whatever changes them while it is written. */
 class KeyspaceSnapshotTest {
@@ -36,6 +47,7 @@ class KeyspaceSnapshotTest {
     Path folder;
 
     private final Databases databases = new Databases(DATABASES, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final SnapshotBudget budget = databases.memory().snapshotBudget();
 
     @Test
     void theFileShowsTheMomentOfTheImage() throws Exception {
@@ -51,10 +63,86 @@ class KeyspaceSnapshotTest {
                 Map<String, String> expected = new HashMap<>();
                 KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(databases, false, () -> collect(expected));
                 assertEquals(expected, written(snapshot));
+                snapshot.drop();
             }
         } finally {
             isOver.set(true);
             changes.get();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 5000, 100_000})
+    void aFullCacheThatEvictsEveryKeyMeanwhileNeedsASmallHeadroom(int valueBytes) throws Exception {
+        FullCache cache = new FullCache(valueBytes);
+        Map<String, String> expected = new HashMap<>();
+        KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(databases, false, () -> collect(expected));
+        ByteArrayOutputStream slowDisk = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] bytes, int offset, int length) {
+                super.write(bytes, offset, length);
+                while (cache.evicted < 2 * cache.keys && budget.keptBytes() <= FullCache.HEADROOM_BYTES / 4) {
+                    cache.replaceOldest();
+                }
+            }
+        };
+        RdbFileWriter file = new RdbFileWriter(Channels.newChannel(slowDisk), RdbWriter.VERSION);
+        snapshot.write(file, false, 0);
+        file.finish();
+        budget.tick();
+        assertEquals(0, budget.keptBytes());
+        assertEquals(2 * cache.keys, cache.evicted);
+        assertEquals(expected, read(slowDisk.toByteArray()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5000, 100_000})
+    void aStalledSnapshotOfAFullCacheFailsBeforeTheHeadroomIsUsedUp(int valueBytes) {
+        FullCache cache = new FullCache(valueBytes);
+        KeyspaceSnapshot snapshot = KeyspaceSnapshot.take(databases, false, () -> {});
+        while (cache.evicted * (long) valueBytes < FullCache.HEADROOM_BYTES) {
+            cache.replaceOldest();
+        }
+        assertEquals(1, budget.givenUp());
+        budget.tick();
+        assertThrows(SnapshotMemoryException.class, () -> written(snapshot));
+    }
+
+    private final class FullCache {
+        static final long BYTES = 8 << 20;
+        static final long HEADROOM_BYTES = BYTES * 15 / 100;
+
+        private final int valueBytes;
+        int keys;
+        int evicted;
+
+        FullCache(int valueBytes) {
+            this.valueBytes = valueBytes;
+            MemoryUse memory = databases.memory();
+            while (memory.storedBytes() < BYTES) {
+                add(keys++);
+            }
+            memory.heapBytes(memory.storedBytes());
+            memory.headroomBytes(HEADROOM_BYTES);
+        }
+
+        void replaceOldest() {
+            change(evicted, (slot, key) -> slot.remove(key, 1));
+            add(keys + evicted++);
+        }
+
+        private void add(int number) {
+            change(number, (slot, key) -> slot.add(key, Arrays.copyOf(key, valueBytes)));
+        }
+
+        private void change(int number, BiConsumer<Slot, byte[]> change) {
+            Slot slot = slot(0, number % SLOTS);
+            slot.lock();
+            try {
+                change.accept(slot, Ascii.decimal(number));
+            } finally {
+                slot.unlock();
+            }
         }
     }
 
@@ -83,9 +171,13 @@ class KeyspaceSnapshotTest {
             snapshot.write(writer, true, 0);
             writer.finish();
         }
+        return read(Files.readAllBytes(file));
+    }
+
+    private static Map<String, String> read(byte[] file) throws Exception {
         Map<String, String> found = new HashMap<>();
-        try (InputStream in = Files.newInputStream(file)) {
-            RdbFileReader.read(in, Files.size(file), BuiltIns.TYPES, new RdbFileReader.Visitor() {
+        try (InputStream in = new ByteArrayInputStream(file)) {
+            RdbFileReader.read(in, file.length, BuiltIns.TYPES, new RdbFileReader.Visitor() {
                 private int database;
 
                 @Override

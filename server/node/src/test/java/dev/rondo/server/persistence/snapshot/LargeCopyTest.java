@@ -16,6 +16,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -67,6 +68,8 @@ class LargeCopyTest {
     private final List<Slot> slots = List.of(slot(0, 0), slot(0, 1), slot(1, 0), slot(1, 1));
     private final Slot slot = slot(0, 0);
     private final SplittableRandom random = new SplittableRandom(1); // guarded by the locks
+    private final SnapshotBudget.Account account =
+            slot.memory().snapshotBudget().open(() -> {});
     private final List<EncodedKeys.Copy> copies = new ArrayList<>();
 
     private Slot slot(int database, int index) {
@@ -316,7 +319,7 @@ class LargeCopyTest {
     private EncodedKeys.Copy copyOf(Value value) {
         locked(slots, () -> {
             Entry entry = slot.add(KEY, value);
-            new SlotSnapshot(slot, 0, copies::add, kept -> {}).changing(entry);
+            new SlotSnapshot(slot, 0, copies::add, account).changing(entry);
         });
         return copies.get(0);
     }
@@ -380,7 +383,7 @@ class LargeCopyTest {
         copyOf(value).release(); // loads classes
         copies.clear();
         SlotSnapshot[] snapshots = new SlotSnapshot[2];
-        locked(slots, () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, 0, copies::add, kept -> {})));
+        locked(slots, () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, 0, copies::add, account)));
         EncodedKeys encoded = new EncodedKeys(false, false);
         long before = allocatedBytes();
         snapshots[0].write(encoded, () -> {});

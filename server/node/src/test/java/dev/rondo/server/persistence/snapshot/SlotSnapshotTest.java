@@ -11,6 +11,7 @@ import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
@@ -26,7 +27,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,6 +43,8 @@ class SlotSnapshotTest {
     Path folder;
 
     private final Slot slot = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
+    private final SnapshotBudget.Account account =
+            slot.memory().snapshotBudget().open(() -> {});
     private final List<EncodedKeys.Copy> copies = new ArrayList<>();
     private final EncodedKeys encoded = new EncodedKeys(false, false);
 
@@ -77,7 +79,7 @@ class SlotSnapshotTest {
         add(0, 200_000, 1);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         List<Long> allocated = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
-        new SlotSnapshot(slot, 0, copies::add, kept -> {})
+        new SlotSnapshot(slot, 0, copies::add, account)
                 .write(encoded, () -> allocated.add(threads.getCurrentThreadAllocatedBytes()));
         long bytes = allocated.get(1) - allocated.get(0);
         assertTrue(bytes < 2_000_000, bytes + " bytes");
@@ -86,8 +88,8 @@ class SlotSnapshotTest {
     @Test
     void shortStringsAreWrittenWithoutGarbage() throws IOException {
         add(0, KEYS, 100);
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {}); // loads classes
-        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, kept -> {});
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {}); // loads classes
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
         remove(0, 1); // so the snapshot must look up each key
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (FileChannel channel =
@@ -119,7 +121,7 @@ class SlotSnapshotTest {
     @Test
     void longStringsAreLeftToTheOutput() throws Exception {
         add(0, 3, 100_000);
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
         assertEquals(0, encoded.size());
         assertEquals(List.of(0, 1, 2), writtenKeys());
     }
@@ -132,7 +134,7 @@ class SlotSnapshotTest {
         Entry entry = slot.add(key(0), bitmap);
         RdbWriter expected = RdbWriter.uncompressed();
         expected.writeKey(key(0), Entry.NO_EXPIRY, bitmap);
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
         assertEquals(0, encoded.size());
         slot.changing(slot.add(key(1), 1L));
         assertSame(bits, bitmap.array());
@@ -152,7 +154,7 @@ class SlotSnapshotTest {
     @Test
     void anAssertionFindsAChangeOfASharedBitmapThatWasNotAnnounced() throws IOException {
         Entry entry = slot.add(key(0), RawString.owning(new byte[100_000]));
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
         assertThrows(AssertionError.class, () -> slot.changed(entry));
         slot.changing(entry);
         slot.changed(entry);
@@ -163,7 +165,7 @@ class SlotSnapshotTest {
         byte[] bits = new byte[100_000];
         RawString bitmap = RawString.owning(bits);
         Entry entry = slot.add(key(0), bitmap);
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
         assertEquals(List.of(0), writtenKeys());
         slot.changing(entry);
         assertSame(bits, bitmap.array());
@@ -173,7 +175,7 @@ class SlotSnapshotTest {
     void eachKeyIsWrittenOnceWhileTheTableGrowsAndShrinks() throws Exception {
         add(0, KEYS, 50);
         SplittableRandom random = new SplittableRandom(1);
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {
             if (slot.size() > KEYS) {
                 remove(KEYS, slot.size());
             } else {
@@ -186,7 +188,7 @@ class SlotSnapshotTest {
     @Test
     void eachKeyIsWrittenOnceIfTheSlotIsEmptiedMidway() throws Exception {
         add(0, KEYS, 50);
-        new SlotSnapshot(slot, 0, copies::add, kept -> {}).write(encoded, () -> {
+        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {
             remove(0, 100);
             add(KEYS, KEYS + 100, 1);
             slot.flush(1, true);
@@ -203,23 +205,41 @@ class SlotSnapshotTest {
                 copy -> {
                     throw new OutOfMemoryError();
                 },
-                kept -> {});
+                account);
         remove(0, 1);
         assertThrows(IllegalStateException.class, () -> snapshot.write(encoded, () -> {}));
     }
 
     @Test
-    void newKeysAndAnEmptiedSlotCountUntilTheSlotIsWritten() throws IOException {
+    void anEmptiedSlotCountsUntilItIsWrittenAndNewKeysCostNothing() throws IOException {
         add(0, 10, 1000);
-        AtomicLong kept = new AtomicLong();
-        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, kept::addAndGet);
-        add(10, 11, 1);
-        assertTrue(kept.get() > 0);
-        long expected = kept.get() + slot.bytes();
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        add(10, 20, 1);
+        remove(10, 15);
+        assertEquals(0, keptBytes());
+        long expected = slot.bytes();
         slot.clear();
-        assertEquals(expected, kept.get());
+        assertEquals(expected, keptBytes());
         snapshot.write(encoded, () -> {});
-        assertEquals(0, kept.get());
+        assertEquals(0, keptBytes());
+    }
+
+    @Test
+    void aLargeValueCountsOnlyWhenItsKeyHasLostIt() {
+        Entry entry = slot.add(key(0), new byte[1 << 20]);
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        slot.setExpiry(entry, Long.MAX_VALUE);
+        assertEquals(0, keptBytes());
+        slot.setValue(entry, 1L);
+        assertTrue(keptBytes() >= 1 << 20);
+        snapshot.drop();
+        copies.forEach(EncodedKeys.Copy::release);
+        assertEquals(0, keptBytes());
+    }
+
+    private long keptBytes() {
+        slot.memory().snapshotBudget().tick();
+        return slot.memory().snapshotBudget().keptBytes();
     }
 
     private List<Integer> writtenKeys() throws Exception {

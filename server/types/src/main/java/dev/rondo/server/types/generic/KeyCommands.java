@@ -109,7 +109,7 @@ final class KeyCommands {
     }
 
     private static boolean isLarge(@Nullable Entry entry) {
-        return entry != null && entry.value() instanceof Value value && value.pieces() > MAX_PIECES_FREED_AT_ONCE;
+        return entry != null && entry.unpacked() instanceof Value value && value.pieces() > MAX_PIECES_FREED_AT_ONCE;
     }
 
     private static void exists(Call call) {

@@ -104,7 +104,7 @@ final class ListMoveCommands {
         Entry target = call.write(to, ListValue.class);
         ListValue list = (ListValue) source.value();
         byte[] element = list.get(move.fromLeft ? 0 : list.size() - 1);
-        if (target == source) {
+        if (Arrays.equals(call.argument(1), to)) {
             ListCommands.remove(call, list, 1, move.fromLeft);
             ListCommands.add(call, list, element, move.toLeft);
             call.changed(source, EventClass.LIST, ListCommands.pushed(move.toLeft));

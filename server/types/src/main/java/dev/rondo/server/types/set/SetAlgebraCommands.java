@@ -11,9 +11,11 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Key;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +69,15 @@ final class SetAlgebraCommands {
     private static List<@Nullable SetValue> sets(Call call, int from, int to) {
         RepeatedKeys.check(call, from, to);
         List<@Nullable SetValue> sets = new ArrayList<>();
-        IdentityHashMap<Entry, SetValue> known = new IdentityHashMap<>(2);
+        Map<Key, SetValue> known = new HashMap<>();
         for (int i = from; i < to; i++) {
             Entry entry = call.read(call.argument(i));
-            sets.add(entry == null ? null : known.computeIfAbsent(entry, its -> Call.valueOf(its, SetValue.class)));
+            Key key = new Key(call.argument(i));
+            if (entry != null && !known.containsKey(key)) {
+                call.requireRoomToKeep(entry);
+                known.put(key, Call.valueOf(entry, SetValue.class));
+            }
+            sets.add(known.get(key));
         }
         return sets;
     }

@@ -127,7 +127,7 @@ final class SetCommands {
         if (target != null) {
             Call.valueOf(target, SetValue.class);
         }
-        if (source == target || !from.remove(member)) {
+        if (Arrays.equals(call.argument(1), call.argument(2)) || !from.remove(member)) {
             call.reply().integer(from.contains(member) ? 1 : 0);
             return;
         }

@@ -105,7 +105,7 @@ final class SortedSetAlgebraCommands {
         SortedSetInput[] inputs = new SortedSetInput[(int) keys];
         RepeatedKeys.check(call, countAt + 1, countAt + 1 + inputs.length);
         for (int i = 0; i < inputs.length; i++) {
-            inputs[i] = SortedSetInput.of(call.read(call.argument(countAt + 1 + i)));
+            inputs[i] = SortedSetInput.of(call, call.read(call.argument(countAt + 1 + i)));
         }
         Options options = Options.parse(call, operation, use, countAt + 1 + inputs.length, inputs);
         switch (use) {

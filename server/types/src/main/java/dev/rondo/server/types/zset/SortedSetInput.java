@@ -1,5 +1,7 @@
 package dev.rondo.server.types.zset;
 
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.set.SetValue;
 import org.jspecify.annotations.Nullable;
@@ -21,11 +23,18 @@ final class SortedSetInput {
     }
 
     /** Creates an input from the entry of a key. A missing key counts as an empty set. */
-    static SortedSetInput of(@Nullable Entry entry) {
-        if (entry != null && entry.value() instanceof SetValue set) {
-            return new SortedSetInput(null, set);
+    static SortedSetInput of(Call call, @Nullable Entry entry) {
+        if (entry == null) {
+            return new SortedSetInput(null, null);
         }
-        return new SortedSetInput(entry == null ? null : SortedSetCommands.valueOf(entry), null);
+        call.requireRoomToKeep(entry);
+        Object value = entry.value();
+        if (value instanceof SetValue set) {
+            return new SortedSetInput(null, set);
+        } else if (value instanceof SortedSetValue sorted) {
+            return new SortedSetInput(sorted, null);
+        }
+        throw CommandException.wrongType();
     }
 
     int size() {

@@ -9,8 +9,8 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
@@ -19,6 +19,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.StringEditing;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
@@ -222,10 +223,15 @@ public final class Call extends Invocation {
         return DumpPayload.of(entry.value());
     }
 
-    /** Returns a string that changes in place and has room for {@code length} bytes, or rejects the command. */
-    public RawString growing(Object string, int length) {
-        requireRoom(StringValue.bytesToGrow(string, length));
-        return StringValue.growing(string, length);
+    /** Rejects the command unless there is room to copy so many bytes of its arguments into a slot. */
+    public void requireRoomToCopy(long bytes) {
+        if (bytes <= MemoryBudget.UNRESERVED_BYTES || mustObey()) {
+            return;
+        }
+        if (2 * bytes > databases().memory().clientLimitBytes()) { // the request itself may not be measured yet
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+        working.add(bytes);
     }
 
     /** Called before each command. A transaction or script passes the gates only once, but can write without end. */
@@ -526,9 +532,37 @@ public final class Call extends Invocation {
     }
 
     /** Like {@link #read}, for a key that must hold a string. */
-    public @Nullable Object readString(byte[] key) {
+    public @Nullable StringBytes readString(byte[] key) {
         Entry entry = read(key);
-        return entry == null ? null : stringOf(entry);
+        return entry == null ? null : bytesOf(entry);
+    }
+
+    /** The {@linkplain Entry#string bytes} of the entry's value, which must be a string. */
+    public static StringBytes bytesOf(Entry entry) {
+        if (entry.type() != StringType.STRING) {
+            throw CommandException.wrongType();
+        }
+        return entry.string();
+    }
+
+    /**
+     * Returns the entry of a string with at least {@code minLength} bytes, or rejects the command. New bytes are zero.
+     * The command may write into {@link Entry#string}. After that, or after growth, it must call {@link #changed}.
+     *
+     * @param present the result of {@link #write}
+     */
+    public Entry editString(byte[] key, @Nullable Entry present, int minLength) {
+        StringBytes old = present == null ? StringValue.EMPTY : bytesOf(present);
+        if (minLength > old.length()) {
+            requireRoom(StringValue.storedBytes(minLength) - StringValue.storedBytes(old.length()));
+        }
+        Slot home = slotOf(key);
+        if (present == null) {
+            return add(
+                    home, key, StringValue.padded(old, minLength, home.memory().chunks()));
+        }
+        StringEditing.prepare(home, present, minLength);
+        return present;
     }
 
     /** The entry's value, which must be a string. */
@@ -612,13 +646,6 @@ public final class Call extends Invocation {
         databases().memory().isNew(entry, nowMs());
         event(EventClass.NEW, "new", home, key);
         return entry;
-    }
-
-    /** Replaces the value of an entry and keeps its expiry. */
-    public void replace(Entry entry, Object value) {
-        Slot home = slotOf(entry);
-        home.setValue(entry, value);
-        written(home, entry);
     }
 
     /** Sets the expiry of an entry, or removes it with {@link Entry#NO_EXPIRY}. */

@@ -3,6 +3,8 @@ package dev.rondo.server.datatype;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.encoding.Packable;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -26,6 +28,9 @@ public final class Packing {
 
     /** A string as it is. */
     public static final Packing BYTES = new Packing(StringType.STRING, null, null);
+
+    /** The bytes of a {@link RawString}. */
+    public static final Packing RAW = new Packing(StringType.STRING, null, null);
 
     /** A string that is a {@link Long}, in 8 bytes. */
     public static final Packing INTEGER = new Packing(StringType.STRING, null, null);
@@ -80,16 +85,16 @@ public final class Packing {
 
     /** The number of bytes that {@link #write} writes. This must be the packing {@link #of} the value. */
     public int length(Object value) {
-        if (this == BYTES) {
-            return ((byte[]) value).length;
+        if (this == BYTES || this == RAW) {
+            return StringValue.length(value);
         }
         return this == INTEGER ? Long.BYTES : requireNonNull(elementsOf(value)).packedBytes();
     }
 
     /** Packs a value into {@code target}, from {@code at} on. This must be the packing {@link #of} the value. */
     public void write(Object value, byte[] target, int at) {
-        if (this == BYTES) {
-            byte[] bytes = (byte[]) value;
+        if (this == BYTES || this == RAW) {
+            byte[] bytes = value instanceof RawString raw ? raw.bytes() : (byte[]) value;
             System.arraycopy(bytes, 0, target, at, bytes.length);
         } else if (this == INTEGER) {
             LONGS.set(target, at, ((Long) value).longValue());
@@ -103,8 +108,9 @@ public final class Packing {
      * array until its first change, so the array must stay as it is. No change of the result affects the array.
      */
     public Object read(byte[] source, int at) {
-        if (this == BYTES) {
-            return Arrays.copyOfRange(source, at, source.length);
+        if (this == BYTES || this == RAW) {
+            byte[] bytes = Arrays.copyOfRange(source, at, source.length);
+            return this == RAW ? new RawString(bytes) : bytes;
         }
         return this == INTEGER
                 ? Long.valueOf((long) LONGS.get(source, at))

@@ -1,10 +1,11 @@
 package dev.rondo.server.datatype;
 
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
-import java.util.Arrays;
 import java.util.List;
 
 /** The encoding of a string. In pieces, each item has the length of the whole string, and the next bytes. */
@@ -50,15 +51,16 @@ final class StringCodec implements ValueCodec<Object> {
 
         @Override
         public boolean writeNext(RdbWriter out, int roomBytes) {
-            int length = StringValue.length(string);
-            int count = Math.min(roomBytes, length - written);
-            if (count > 0) {
-                out.writeLength(length);
-                out.writeLength(count);
-                out.writeBytes(StringValue.array(string), written, count);
-                written += count;
+            StringBytes bytes = StringValue.view(string);
+            if (written == bytes.length()) {
+                return false;
             }
-            return count > 0;
+            int count = Math.min(roomBytes, bytes.runAt(written, bytes.length()));
+            out.writeLength(bytes.length());
+            out.writeLength(count);
+            out.writeBytes(bytes.arrayAt(written), bytes.offsetAt(written), count);
+            written += count;
+            return true;
         }
 
         @Override
@@ -67,45 +69,29 @@ final class StringCodec implements ValueCodec<Object> {
         }
     }
 
-    /** The array grows with the bytes that arrive, whatever length the items claim. */
+    /** The string grows with the bytes that arrive, whatever length the items claim. */
     static final class Reader implements ItemReader {
-        private static final int GROWTH = 4;
-
-        private byte[] bytes = {};
-        private int size;
+        private final ChunkedString string = new ChunkedString();
         private long length;
 
         @Override
         public void readNext(RdbReader in) throws RdbFormatException {
             long claimed = in.readLength();
-            byte[] next = in.readBytes(in.readLength());
-            long needed = (long) size + next.length;
-            if (claimed < needed || claimed > RdbReader.MAX_ARRAY || size > 0 && claimed != length) {
+            long count = in.readLength();
+            int size = string.length();
+            if (claimed < size + count || claimed > RdbReader.MAX_ARRAY || size > 0 && claimed != length) {
                 throw new RdbFormatException("piece that does not belong to the string");
             }
             length = claimed;
-            if (needed > bytes.length) {
-                bytes = Arrays.copyOf(bytes, capacityFor(needed));
-            }
-            System.arraycopy(next, 0, bytes, size, next.length);
-            size += next.length;
-        }
-
-        /** The length, divided by {@link #GROWTH} as often as possible. So the array before the last one is small. */
-        private int capacityFor(long needed) {
-            long capacity = length;
-            while (capacity / GROWTH >= needed) {
-                capacity /= GROWTH;
-            }
-            return (int) capacity;
+            in.appendTo(string, count);
         }
 
         @Override
         public Object finish() throws RdbFormatException {
-            if (size != length) {
+            if (string.length() != length) {
                 throw new RdbFormatException("string that lacks pieces");
             }
-            return StringValue.of(bytes);
+            return length > StringValue.MAX_PACKED_BYTES ? string : StringValue.of(string.toByteArray());
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.datatype;
 
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,13 +30,16 @@ public enum StringType implements DataType<Object> {
 
     @Override
     public void digest(Object string, ValueDigest digest) {
-        digest.bytes(StringValue.array(string), 0, StringValue.length(string));
+        digest.string(StringValue.view(string));
     }
 
     @Override
     public @Nullable Packing packing(Object string) {
         if (string instanceof byte[] bytes) {
             return bytes.length <= Packing.MAX_BYTES ? Packing.BYTES : null;
+        }
+        if (string instanceof RawString raw) {
+            return raw.bytes().length <= Packing.MAX_BYTES ? Packing.RAW : null;
         }
         return string instanceof Long ? Packing.INTEGER : null;
     }

@@ -1,6 +1,7 @@
 package dev.rondo.server.datatype;
 
 import dev.rondo.server.encoding.ElementVisitor;
+import dev.rondo.server.encoding.StringBytes;
 
 /**
  * Receives the content of one value, for DEBUG DIGEST or for the comparison of a replica with its primary. The order of
@@ -11,6 +12,9 @@ public interface ValueDigest extends ElementVisitor {
     default void bytes(byte[] element) {
         bytes(element, 0, element.length);
     }
+
+    /** Adds a string value, with the same result as {@link #bytes(byte[])}. */
+    void string(StringBytes string);
 
     /** Adds a member of a set. */
     void unordered(byte[] member);

@@ -5,6 +5,8 @@ import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.encoding.StringValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +108,12 @@ public final class Entry extends HashTable.Node<Entry> {
      * Whether the value is the string from {@link #keyEnd} to the end of {@link #array}. Reading it there is faster.
      */
     public boolean isPackedString() {
-        return value == Packing.BYTES;
+        return value == Packing.BYTES || value == Packing.RAW;
+    }
+
+    /** The bytes of a string, without a copy. Valid until the entry changes. See {@link StringEditing} for writes. */
+    public StringBytes string() {
+        return isPackedString() ? StringBytes.of(bytes, keyEnd(), bytes.length - keyEnd()) : StringValue.view(value());
     }
 
     /** How the value is packed from {@link #keyEnd} on; null if it is not packed. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.encoding.StringValue;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,7 @@ public final class Footprint {
         if (value instanceof Value collection) {
             return ofEntry(entry) + collection.accountedBytes();
         }
-        return ofEntry(entry) + (value instanceof StringValue.RawString raw ? raw.accountedBytes() : ofValue(value));
+        return ofEntry(entry) + (value instanceof ChunkedString string ? string.accountedBytes() : ofValue(value));
     }
 
     /** Measures an entry for the account of its slot. Takes only a few steps, whatever the size of the value. */
@@ -44,7 +45,7 @@ public final class Footprint {
         if (value instanceof Value collection) {
             return ofEntry(entry) + collection.account();
         }
-        return ofEntry(entry) + (value instanceof StringValue.RawString raw ? raw.account() : ofValue(value));
+        return ofEntry(entry) + (value instanceof ChunkedString string ? string.account() : ofValue(value));
     }
 
     /** Bytes of {@code count} entries without their keys and values. */
@@ -62,9 +63,6 @@ public final class Footprint {
         if (value instanceof Long) {
             return LONG_BYTES;
         }
-        if (value instanceof StringValue.RawString raw) {
-            return raw.footprintBytes();
-        }
-        return ObjectSize.ofArray(StringValue.length(value));
+        return StringValue.storedBytes(StringValue.length(value));
     }
 }

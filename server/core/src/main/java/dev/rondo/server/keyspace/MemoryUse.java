@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.jvm.EstimatedSum;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.slab.Slabs;
@@ -46,6 +47,7 @@ public final class MemoryUse implements MemoryBudget {
 
     private final Slabs slabs = new Slabs();
     private final EvictionDebts debts = new EvictionDebts();
+    private final ChunkPool chunks = new ChunkPool();
     private final SyncBudget syncBudget = new SyncBudget(this);
     private final SnapshotBudget snapshotBudget = new SnapshotBudget(this, System::nanoTime);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
@@ -217,6 +219,11 @@ public final class MemoryUse implements MemoryBudget {
     public boolean isCache() {
         EvictionPolicy policy = rules.policy();
         return policy.evicts() && (!policy.isVolatileOnly() || expiringBytes.sum() > served.exact() / 2);
+    }
+
+    /** The free chunks for long strings. */
+    public ChunkPool chunks() {
+        return chunks;
     }
 
     /** The room for the data that other nodes send to make a replica complete. */

@@ -1,7 +1,9 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.jvm.Guard;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -459,7 +461,7 @@ public final class Slot {
     public Entry add(byte[] key, int hash, Object value) {
         assert isLockedByMe();
         announceMove(value);
-        Entry entry = new Entry(key, hash, value);
+        Entry entry = new Entry(key, hash, StringValue.stored(value, memory.chunks()));
         KeyCounts.OfDatabase counts = contents.tally.changing(entry.prefix()); // first, because it may need memory
         entry.viewEpoch = viewEpoch;
         entries.add(entry);
@@ -481,9 +483,21 @@ public final class Slot {
         Object old = entry.unpacked();
         announceMove(value);
         long before = Footprint.accounted(entry);
-        entry.value(value);
+        entry.value(StringValue.stored(value, memory.chunks()));
         noteValue(entry, before);
         views.dropped(entry, old == value ? null : old);
+        if (old != value) {
+            StringValue.release(old, memory.chunks());
+        }
+    }
+
+    /** Makes a packed string "raw", and fills it with zeros up to a length. Returns false if that can't be packed. */
+    boolean resizeString(Entry entry, int newLength) {
+        if (newLength > Packing.MAX_BYTES) {
+            return false;
+        }
+        setValue(entry, StringValue.padded(entry.string(), newLength, memory.chunks()));
+        return true;
     }
 
     /** RENAME and MOVE bring a value from another slot, where a snapshot may still read it. */
@@ -625,6 +639,7 @@ public final class Slot {
             if (removed.hasExpiry()) {
                 countExpiring(removed, -1);
             }
+            StringValue.release(removed.unpacked(), memory.chunks());
         }
         return removed;
     }

@@ -1,5 +1,8 @@
 package dev.rondo.server.rdb;
 
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes;
 import java.util.function.LongConsumer;
 
 /**
@@ -21,6 +24,28 @@ public final class DumpPayload {
         return of(value, RdbWriter.uncompressed());
     }
 
+    /**
+     * As {@link #of}, for a large string, without one array for the payload.
+     *
+     * @param room is told the size before the payload is allocated. It may throw
+     */
+    public static ChunkedString inChunks(ChunkedString string, LongConsumer room) {
+        RdbWriter part = new RdbWriter();
+        part.writeByte(RdbReader.TYPE_STRING);
+        LargeStringWriter chunks = new LargeStringWriter(string, part);
+        room.accept(chunks.bodyBytes());
+        ChunkedString payload = new ChunkedString();
+        long checksum = 0;
+        while (chunks.hasNext()) {
+            chunks.writeNext();
+            checksum = Crc64.update(checksum, part.array(), 0, part.size());
+            payload.append(StringBytes.of(part.array(), 0, part.size()), ChunkPool.NONE);
+            part.reset();
+        }
+        payload.append(StringBytes.of(sealed(part, RdbWriter.VERSION, checksum)), ChunkPool.NONE);
+        return payload;
+    }
+
     private static byte[] of(Object value, RdbWriter writer) {
         int type = RdbWriter.typeOf(value);
         writer.writeByte(type);
@@ -30,8 +55,12 @@ public final class DumpPayload {
 
     /** Adds the version and the checksum to the written bytes, and returns them all. */
     static byte[] sealed(RdbWriter writer, int version) {
+        return sealed(writer, version, 0);
+    }
+
+    private static byte[] sealed(RdbWriter writer, int version, long checksumSoFar) {
         writer.writeLittleEndian(version, VERSION_BYTES);
-        writer.writeLittleEndian(Crc64.update(0, writer.array(), 0, writer.size()), Long.BYTES);
+        writer.writeLittleEndian(Crc64.update(checksumSoFar, writer.array(), 0, writer.size()), Long.BYTES);
         return writer.toByteArray();
     }
 

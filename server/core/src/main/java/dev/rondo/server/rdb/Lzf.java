@@ -6,6 +6,9 @@ import com.ning.compress.lzf.LZFChunk;
 import com.ning.compress.lzf.LZFException;
 import com.ning.compress.lzf.impl.VanillaChunkDecoder;
 import com.ning.compress.lzf.impl.VanillaChunkEncoder;
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -24,11 +27,16 @@ final class Lzf {
     private final @Nullable BlockEncoder[] encoders = new BlockEncoder[log2(MAX_DISTANCE) + 1];
 
     /**
-     * Compresses {@code in[from..to)}, at least two bytes, and returns the compressed size.
+     * Compresses {@code in[from..to)}, at least one byte, and returns the compressed size.
      *
      * @param target has room for {@link #maxCompressed} bytes
      */
     int compress(byte[] in, int from, int to, byte[] target) {
+        if (to - from == 1) { // too short for the library
+            target[0] = 0;
+            target[1] = in[from];
+            return 2;
+        }
         int power = log2(Math.min(to - from, MAX_DISTANCE));
         BlockEncoder encoder = encoders[power];
         if (encoder == null) {
@@ -61,8 +69,52 @@ final class Lzf {
         try {
             DECODER.decodeChunk(in, from, to, target, 0, target.length);
         } catch (LZFException e) {
-            throw new RdbFormatException("invalid LZF data");
+            throw invalid();
         }
+    }
+
+    /** Expands the next {@code compressedBytes} of a reader to chunks. The library would need two whole arrays. */
+    static ChunkedString expand(RdbReader in, long compressedBytes, int length) throws RdbFormatException {
+        ChunkedString string = new ChunkedString();
+        byte[] window = new byte[ChunkPool.LARGE_CHUNK_BYTES];
+        int size = 0;
+        long end = in.remaining() - compressedBytes;
+        while (size < length - string.length()) {
+            if (size > window.length - MAX_MATCH) {
+                string.append(StringBytes.of(window, 0, size - MAX_DISTANCE), ChunkPool.NONE);
+                System.arraycopy(window, size - MAX_DISTANCE, window, 0, MAX_DISTANCE);
+                size = MAX_DISTANCE;
+            }
+            size += expandNext(in, window, size);
+        }
+        if (size != length - string.length() || in.remaining() != end) {
+            throw invalid();
+        }
+        string.append(StringBytes.of(window, 0, size), ChunkPool.NONE);
+        return string;
+    }
+
+    /** Expands one literal or one reference to {@code window[at..]}, and returns the number of its bytes. */
+    private static int expandNext(RdbReader in, byte[] window, int at) throws RdbFormatException {
+        int control = in.readByte(); // three bits of a length, which are 0 for a literal, and five bits of a distance
+        if (control < LZFChunk.MAX_LITERAL) {
+            in.readInto(window, at, control + 1);
+            return control + 1;
+        }
+        int shortLength = control >> 5;
+        int count = 2 + shortLength + (shortLength == 7 ? in.readByte() : 0);
+        int from = at - ((control & 0x1f) << 8 | in.readByte()) - 1;
+        if (from < 0) {
+            throw invalid();
+        }
+        for (int i = 0; i < count; i++) { // byte by byte, because a reference may repeat its own output
+            window[at + i] = window[from + i];
+        }
+        return count;
+    }
+
+    private static RdbFormatException invalid() {
+        return new RdbFormatException("invalid LZF data");
     }
 
     /** The library offers blocks without a header only to subclasses. */

@@ -1,7 +1,10 @@
 package dev.rondo.server.rdb;
 
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import java.io.IOException;
 import java.util.Arrays;
@@ -170,7 +173,7 @@ public final class RdbReader {
 
     /** Reads a string as bytes, whatever its encoding. */
     public byte[] readStringBytes() throws RdbFormatException {
-        return StringValue.bytes(readString());
+        return StringValue.bytes(readString(MAX_ARRAY));
     }
 
     /** Reads the number of elements that follow. Each element takes at least one byte. */
@@ -213,34 +216,51 @@ public final class RdbReader {
 
     /** Reads a string in the form in which the keyspace stores it. */
     public Object readString() throws RdbFormatException {
+        return readString(ChunkedString.MAX_SMALL_BYTES);
+    }
+
+    /** Reads a string of more than {@code maxArrayBytes} into chunks. */
+    private Object readString(int maxArrayBytes) throws RdbFormatException {
         int first = readByte();
         if ((first & FORM_BITS) != ENCODED) {
-            return StringValue.of(readBytes(length(first)));
+            long length = length(first);
+            if (length <= maxArrayBytes) {
+                return StringValue.of(readBytes(length));
+            }
+            ChunkedString string = new ChunkedString();
+            appendTo(string, length);
+            return string;
         }
         return switch (first & ~FORM_BITS) {
             case ENCODED_INT8 -> readLittleEndian(Byte.BYTES);
             case ENCODED_INT16 -> readLittleEndian(Short.BYTES);
             case ENCODED_INT32 -> readLittleEndian(Integer.BYTES);
-            case ENCODED_LZF -> StringValue.of(readCompressed());
+            case ENCODED_LZF -> readCompressed(maxArrayBytes);
             default -> throw new RdbFormatException("unknown string encoding " + first);
         };
     }
 
-    private byte[] readCompressed() throws RdbFormatException {
+    private Object readCompressed(int maxArrayBytes) throws RdbFormatException {
         long compressedLength = readLength();
         long length = readLength();
-        require(compressedLength);
+        if (compressedLength < 0 || compressedLength > remaining()) {
+            throw truncated();
+        }
         if (length < 0 || length > MAX_ARRAY || Lzf.minCompressed(length) > compressedLength) {
             throw new RdbFormatException("impossible length " + length);
         }
         room.accept(length);
+        if (length > maxArrayBytes) {
+            return Lzf.expand(this, compressedLength, (int) length);
+        }
+        require(compressedLength);
         byte[] expanded = new byte[(int) length];
         int compressedEnd = at + (int) compressedLength;
         if (length > 0) { // like Redis: its decoder returns 0 both for an error and for no bytes
             Lzf.expand(bytes, at, compressedEnd, expanded);
         }
         at = compressedEnd;
-        return expanded;
+        return StringValue.of(expanded);
     }
 
     /** Reads a length or any other unsigned number. */
@@ -284,6 +304,27 @@ public final class RdbReader {
         byte[] result = Arrays.copyOfRange(bytes, at, at + (int) length);
         at += (int) length;
         return result;
+    }
+
+    /** Appends the next bytes to a string. */
+    public void appendTo(ChunkedString string, long count) throws RdbFormatException {
+        if (count < 0 || count > remaining()) {
+            throw truncated();
+        }
+        int length = checked(string.length() + count);
+        while (string.length() < length) {
+            require(1);
+            int present = Math.min(length - string.length(), end - at);
+            string.append(StringBytes.of(bytes, at, present), ChunkPool.NONE);
+            at += present;
+        }
+    }
+
+    /** Copies the next few bytes. */
+    void readInto(byte[] target, int offset, int count) throws RdbFormatException {
+        require(count);
+        System.arraycopy(bytes, at, target, offset, count);
+        at += count;
     }
 
     /** Reads more bytes than the array has, without a second copy of them. */

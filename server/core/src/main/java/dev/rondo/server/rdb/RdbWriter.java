@@ -1,5 +1,6 @@
 package dev.rondo.server.rdb;
 
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
@@ -20,7 +21,7 @@ public final class RdbWriter {
     /** Compression can make a string longer, and the result must fit into an array. */
     private static final int LONGEST_COMPRESSED = 2_000_000_000;
 
-    private static final int MIN_BYTES_SAVED = 4;
+    static final int MIN_BYTES_SAVED = 4;
     /** A larger array for compressed bytes is not kept for shorter strings. */
     private static final int MAX_KEPT_BYTES = 1 << 20;
 
@@ -163,7 +164,21 @@ public final class RdbWriter {
             }
             return;
         }
-        writeString(StringValue.array(string), 0, StringValue.length(string));
+        if (string instanceof ChunkedString chunked && (chunked.isLarge() || lzf == null)) {
+            LargeStringWriter chunks = new LargeStringWriter(chunked, this);
+            ensure(chunks.bodyBytes());
+            while (chunks.hasNext()) {
+                chunks.writeNext();
+            }
+        } else {
+            byte[] bytes = StringValue.bytes(string);
+            writeString(bytes, 0, bytes.length);
+        }
+    }
+
+    /** The compressor; null if this writer does not compress. */
+    @Nullable Lzf lzf() {
+        return lzf;
     }
 
     private void writeString(byte[] bytes, int from, int to) {

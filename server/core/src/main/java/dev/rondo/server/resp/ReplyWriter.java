@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class ReplyWriter {
     /** Maximum buffer size that {@link #reset} keeps after a large reply. */
     private static final int KEPT_BYTES = MemoryBudget.UNRESERVED_BYTES;
-    /** Minimum length of the strings that a referring writer does not copy. */
-    public static final int LARGE_BYTES = 64 * 1024;
+    /** Minimum length of the strings that a referring writer does not copy: 64 KB with the header of the array. */
+    public static final int LARGE_BYTES = 64 * 1024 - 16;
 
     /** A string that was not copied, its index in the buffer, and the total length of the strings before it. */
     private record Reference(byte[] bytes, int index, int before) {
@@ -74,6 +74,10 @@ public final class ReplyWriter {
     /** Creates a writer that refers to large strings. Its output is available as {@link #pieces}. */
     public static ReplyWriter referring(int initialBytes) {
         return new ReplyWriter(initialBytes, true);
+    }
+
+    public boolean isReferring() {
+        return refers;
     }
 
     /** Limits the memory of the output. Only the first budget counts. {@link #reset} must then follow each use. */
@@ -292,6 +296,22 @@ public final class ReplyWriter {
         } else {
             bulk(bytes, 0, bytes.length);
         }
+    }
+
+    /**
+     * Starts a bulk string. Its bytes must follow as {@link #raw} output, and then {@link #endBulk}.
+     *
+     * @param copiedBytes how many of them will be copied, so that the buffer grows only once
+     */
+    public void beginBulk(int length, int copiedBytes) {
+        long needed = (long) size + copiedBytes + MAX_FRAME_BYTES;
+        if (needed <= buffer.length || grow(needed)) {
+            header('$', length);
+        }
+    }
+
+    public void endBulk() {
+        crlf();
     }
 
     /** An array of bulk strings. This is also the form of a request. */

@@ -41,7 +41,7 @@ class Xxh3Test {
         "2367, cb37aeb9e5d361ed"
     })
     void publishedHashesAreReproduced(int length, String hash) {
-        assertEquals(hash, StringValue.digest(Arrays.copyOf(testBytes(), length)));
+        assertEquals(hash, StringValue.digest(StringBytes.of(Arrays.copyOf(testBytes(), length))));
     }
 
     /** The expected value was computed with the replies of redis-server 8.8 to DIGEST. */
@@ -50,7 +50,8 @@ class Xxh3Test {
         byte[] bytes = testBytes();
         long all = 0;
         for (int length = 0; length <= LONGEST; length++) {
-            all = all * 31 + Long.parseUnsignedLong(StringValue.digest(Arrays.copyOf(bytes, length)), 16);
+            all = all * 31
+                    + Long.parseUnsignedLong(StringValue.digest(StringBytes.of(Arrays.copyOf(bytes, length))), 16);
         }
         assertEquals(0x7255fdb6d2d83463L, all);
     }
@@ -58,6 +59,6 @@ class Xxh3Test {
     @Test
     void digestsKeepTheirLeadingZeros() {
         String text = "v8lf0c11xh8ymlqztfd3eeq16kfn4sspw7fqmnuuq3k3t75em5wdizgcdw7uc26nnf961u2jkfzkjytls2kwlj7626sd";
-        assertEquals("00006c38adf31777", StringValue.digest(Ascii.bytes(text)));
+        assertEquals("00006c38adf31777", StringValue.digest(StringBytes.of(Ascii.bytes(text))));
     }
 }

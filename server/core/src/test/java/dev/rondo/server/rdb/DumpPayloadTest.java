@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -45,7 +46,7 @@ class DumpPayloadTest {
         byte[] payload = HexFormat.of().parseHex(hex);
         Object value = StringValue.of(Ascii.bytes(text));
         assertArrayEquals(payload, DumpPayload.of(value));
-        assertArrayEquals(payload, DumpPayload.of(StringValue.growing(value)));
+        assertArrayEquals(payload, DumpPayload.of(new RawString(Ascii.bytes(text))));
         assertTrue(DumpPayload.isIntact(payload));
         assertEquals(text, Ascii.string(StringValue.bytes(DumpPayload.parse(payload, DataTypes.STRINGS_ONLY))));
     }

@@ -8,9 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.datatype.PieceReader;
 import dev.rondo.server.datatype.PieceWriter;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbWriter;
@@ -44,7 +46,7 @@ class PiecesTest {
     private Object valueOf(String type, int elements) {
         Object value =
                 switch (type) {
-                    case "string" -> new RawString(new byte[0]);
+                    case "string" -> new ChunkedString();
                     case "list" -> new ListValue();
                     case "set" -> new SetValue();
                     case "hash" -> new HashValue();
@@ -63,8 +65,8 @@ class PiecesTest {
 
     private void add(Object value) {
         byte[] element = Ascii.bytes((random.nextInt(4) == 0 ? "" : "element") + random.nextInt());
-        if (value instanceof RawString string) {
-            string.append(element);
+        if (value instanceof ChunkedString string) {
+            string.append(StringBytes.of(element), ChunkPool.NONE);
         } else if (value instanceof ListValue list && random.nextBoolean()) {
             list.addFirst(element, Limits.DEFAULT);
         } else if (value instanceof ListValue list) {
@@ -87,8 +89,8 @@ class PiecesTest {
     private void change(Object value) {
         for (int i = 0; i < ELEMENTS / 10; i++) {
             add(value);
-            if (value instanceof RawString string) {
-                string.write(random.nextInt(string.length()), new byte[1]);
+            if (value instanceof ChunkedString string) {
+                string.set(random.nextInt(string.length()), 0);
             } else if (value instanceof ListValue list) {
                 list.set(random.nextLong(list.size()), Ascii.decimal(i), Limits.DEFAULT);
                 list.removeLast(1, Limits.DEFAULT);

@@ -3,6 +3,7 @@ package dev.rondo.server.command.admin;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ValueDigest;
 import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import java.security.MessageDigest;
@@ -62,6 +63,12 @@ final class DebugDigest implements ValueDigest {
     @Override
     public void bytes(byte[] array, int offset, int length) {
         mix(length == array.length ? array : Arrays.copyOfRange(array, offset, offset + length));
+    }
+
+    @Override
+    public void string(StringBytes string) {
+        string.forEachRun(sha1::update);
+        mix(new byte[0]); // completes the hash of the runs
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
@@ -60,6 +61,11 @@ public final class AofJournal implements Journal, BaseListener {
     }
 
     private static final byte[] DEL = Ascii.bytes("DEL");
+
+    /** A large string is written chunk by chunk, unless its key would take too much room in each APPEND. */
+    private static final int MAX_REPEATED_KEY_BYTES = 4096;
+
+    private static final byte[] APPEND = Ascii.bytes("APPEND");
     private static final byte[] SET = Ascii.bytes("SET");
     private static final byte[] EXPIRE_AT = Ascii.bytes("PXAT");
     private static final byte[] RESTORE = Ascii.bytes("RESTORE");
@@ -257,26 +263,37 @@ public final class AofJournal implements Journal, BaseListener {
         for (byte[] key : keys) {
             Entry entry = slot.find(key);
             if (entry != null) {
-                unit.add(entry.version(), DatabaseEffects.of(entry.prefix(), commandFor(StoredKey.nameOf(key), entry)));
+                for (byte[][] command : commandsFor(StoredKey.nameOf(key), entry)) {
+                    unit.add(entry.version(), DatabaseEffects.of(entry.prefix(), command));
+                }
             } else if (!StoredKey.isWildcard(key)) { // the keys of a flush are among the removed ones
                 unit.delete(Math.max(NOBODY_DELETED, slot.deletions().deletedAt(key)), List.of(key));
             }
         }
     }
 
-    /** The command that gives a key its present value. A node that is being filled runs this for every key. */
-    private static byte[][] commandFor(byte[] key, Entry entry) {
+    /** The commands that give a key its present value. A node that is being filled runs this for every key. */
+    private static List<byte[][]> commandsFor(byte[] key, Entry entry) {
         Object value = entry.value();
         if (!StringValue.isString(value)) {
             byte[] expiry = Ascii.decimal(entry.hasExpiry() ? entry.expireAtMs() : 0);
             boolean isHuge = Footprint.of(entry) > MAX_UNCOMPRESSED_BYTES;
             byte[] payload = isHuge ? DumpPayload.of(value) : DumpPayload.uncompressed(value);
-            return new byte[][] {RESTORE, key, expiry, payload, REPLACE, ABSOLUTE};
+            return List.<byte[][]>of(new byte[][] {RESTORE, key, expiry, payload, REPLACE, ABSOLUTE});
         }
-        byte[] string = StringValue.bytes(value);
-        return entry.hasExpiry()
-                ? new byte[][] {SET, key, string, EXPIRE_AT, Ascii.decimal(entry.expireAtMs())}
-                : new byte[][] {SET, key, string};
+        List<byte[]> pieces =
+                value instanceof ChunkedString string && string.isLarge() && key.length <= MAX_REPEATED_KEY_BYTES
+                        ? string.sharePieces()
+                        : List.of(StringValue.bytes(value));
+        List<byte[][]> commands = new ArrayList<>(pieces.size());
+        commands.add(
+                entry.hasExpiry()
+                        ? new byte[][] {SET, key, pieces.get(0), EXPIRE_AT, Ascii.decimal(entry.expireAtMs())}
+                        : new byte[][] {SET, key, pieces.get(0)});
+        for (int i = 1; i < pieces.size(); i++) {
+            commands.add(new byte[][] {APPEND, key, pieces.get(i)});
+        }
+        return commands;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.rondo.server.persistence.snapshot;
 
 import dev.rondo.server.datatype.FrozenMembers;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
@@ -27,6 +28,9 @@ final class EncodedKeys {
         /** Copies a key of a locked slot while a client waits. */
         static Copy of(Slot slot, Entry entry) {
             Object value = entry.value();
+            if (value instanceof ChunkedString string && string.isLarge()) {
+                return new LargeStringCopy(entry, string);
+            }
             if (StringValue.isString(value)) {
                 return new ValueCopy(entry.name(), entry.expireAtMs(), StringValue.copy(value), entry.version());
             }

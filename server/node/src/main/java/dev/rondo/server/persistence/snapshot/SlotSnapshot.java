@@ -3,7 +3,6 @@ package dev.rondo.server.persistence.snapshot;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
@@ -231,10 +230,7 @@ final class SlotSnapshot implements CopyOnWriteView {
         }
         Object value = entry.value();
         if (isLarge(value)) {
-            copies.accept(
-                    value instanceof RawString string
-                            ? new SharedString(home, entry, string)
-                            : EncodedKeys.Copy.of(home, entry));
+            copies.accept(EncodedKeys.Copy.of(home, entry));
             hasDeferred = true; // ends the part, so that the output writes this value before the next one
         } else {
             to.add(entry, value);

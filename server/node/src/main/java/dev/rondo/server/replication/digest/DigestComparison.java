@@ -15,8 +15,7 @@ public final class DigestComparison implements SlotObserver {
     private final SlotDigest theirs;
     private final SlotDigest ours;
     private final BitSet touched;
-    private long cursor;
-    private boolean isOver;
+
     /** The approximate size in bytes of the entries that the replica already has. Set by {@link #differences}. */
     public long equalBytes;
 
@@ -31,12 +30,7 @@ public final class DigestComparison implements SlotObserver {
 
     /** Adds the next entries to the digest. Returns true after the last ones. */
     public boolean step(int chunkBytes) {
-        if (!isOver) {
-            ChunkedScan chunk = new ChunkedScan(chunkBytes);
-            cursor = chunk.scan(slot, cursor, entry -> ours.add(entry));
-            isOver = cursor == 0;
-        }
-        return isOver;
+        return ours.addNext(slot, chunkBytes);
     }
 
     /** The buckets that differ. Call this only after the last step. */

@@ -2,13 +2,18 @@ package dev.rondo.server.replication.digest;
 
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.ValueDigest;
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayDeque;
 import java.util.BitSet;
+import java.util.Queue;
 import java.util.stream.LongStream;
 
 /**
@@ -34,11 +39,20 @@ public final class SlotDigest {
     /** With so many buckets for each entry, most entries are alone in theirs. */
     private static final int MAX_BUCKETS_PER_ENTRY = 16;
 
+    /** Hashing so many bytes takes about half a millisecond. */
+    private static final int MAX_LOCKED_STRING_BYTES = 1 << 20;
+
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final long seed;
     private final long[] sums;
     private final long[] bytes; // approximate size of the entries; not sent
+    private final Queue<Postponed> postponed = new ArrayDeque<>(0);
+    private long cursor;
+    private boolean isScanned;
+
+    /** A string that is too long to be hashed under one hold of the lock. */
+    private record Postponed(int bucket, StringHash hash) {}
 
     /** Starts without entries. The number of buckets must be a power of two. */
     public SlotDigest(long seed, int buckets) {
@@ -70,8 +84,11 @@ public final class SlotDigest {
         return sums.length;
     }
 
-    /** The sum of all buckets. */
+    /** The sum of all buckets. First hashes the long strings that {@link #add} has left, which needs no lock. */
     public long total() {
+        while (!postponed.isEmpty()) {
+            hashPostponed(Integer.MAX_VALUE);
+        }
         return LongStream.of(sums).sum();
     }
 
@@ -88,19 +105,72 @@ public final class SlotDigest {
         return (int) (hashOfKey >>> 32) & buckets - 1;
     }
 
-    /** Adds an entry of a locked slot. Returns its approximate size in bytes. */
+    /** Adds about {@code maxBytes} more of a locked slot. Returns true when the digest has all of it. */
+    public boolean addNext(Slot slot, int maxBytes) {
+        if (!postponed.isEmpty()) {
+            hashPostponed(Math.max(maxBytes, MAX_LOCKED_STRING_BYTES));
+        } else if (!isScanned) {
+            cursor = new ChunkedScan(maxBytes).scan(slot, cursor, this::add);
+            isScanned = cursor == 0;
+        }
+        return isScanned && postponed.isEmpty();
+    }
+
+    private void hashPostponed(int maxBytes) {
+        Postponed first = postponed.element();
+        if (first.hash.addNext(maxBytes)) {
+            sums[first.bucket] += mixed(first.hash.result());
+            postponed.remove();
+        }
+    }
+
+    /** Adds an entry of a locked slot, but postpones a long string. Returns the approximate size in bytes. */
     public int add(Entry entry) {
         byte[] key = entry.key();
         long ofKey = hash(seed, key, key.length);
         long hash = mixed(mixed(ofKey ^ entry.version()) ^ entry.expireAtMs());
         Object value = entry.value();
         ValueHash content = new ValueHash(mixed(hash ^ entry.type().redisName().hashCode()));
-        DataType.of(value).digest(value, content);
-        int size = (int) Math.min(key.length + content.bytes + Long.BYTES, Integer.MAX_VALUE / 2);
         int bucket = bucket(ofKey, sums.length);
-        sums[bucket] += mixed(content.sequence ^ content.sum);
+        if (value instanceof ChunkedString string && string.length() > MAX_LOCKED_STRING_BYTES) {
+            postponed.add(new Postponed(bucket, new StringHash(content.sequence, string.share())));
+            content.bytes = string.length();
+        } else {
+            DataType.of(value).digest(value, content);
+            sums[bucket] += mixed(content.sequence ^ content.sum);
+        }
+        int size = (int) Math.min(key.length + content.bytes + Long.BYTES, Integer.MAX_VALUE / 2);
         bytes[bucket] += size;
         return size;
+    }
+
+    /** Computes {@link #hash} run by run. All runs of a string but the last consist of whole words. */
+    private static final class StringHash {
+        private final StringBytes string;
+        private long hash;
+        private long tail;
+        private int position;
+
+        StringHash(long start, StringBytes string) {
+            this.string = string;
+            this.hash = mixed(start ^ string.length());
+        }
+
+        /** Adds about so many bytes. Returns true after the last ones. */
+        boolean addNext(int maxBytes) {
+            long end = Math.min(string.length(), (long) position + maxBytes);
+            while (position < end) {
+                int count = string.runAt(position, string.length());
+                hash = withWords(hash, string.arrayAt(position), string.offsetAt(position), count);
+                tail = tail(string.arrayAt(position), string.offsetAt(position), count);
+                position += count;
+            }
+            return position == string.length();
+        }
+
+        long result() {
+            return mixed(hash ^ tail);
+        }
     }
 
     /** The hash and the size of one value. */
@@ -124,6 +194,14 @@ public final class SlotDigest {
         public void bytes(byte[] array, int offset, int length) {
             sequence = hash(sequence, array, offset, length);
             bytes += length;
+        }
+
+        @Override
+        public void string(StringBytes string) {
+            StringHash hash = new StringHash(sequence, string);
+            hash.addNext(Integer.MAX_VALUE);
+            sequence = hash.result();
+            bytes += string.length();
         }
 
         @Override
@@ -189,17 +267,25 @@ public final class SlotDigest {
     }
 
     private static long hash(long start, byte[] bytes, int offset, int length) {
-        long hash = mixed(start ^ length);
-        int at = offset;
-        int end = offset + length;
-        for (; at + Long.BYTES <= end; at += Long.BYTES) {
+        return mixed(withWords(mixed(start ^ length), bytes, offset, length) ^ tail(bytes, offset, length));
+    }
+
+    /** Mixes all whole words into a hash. */
+    private static long withWords(long start, byte[] bytes, int offset, int length) {
+        long hash = start;
+        for (int at = offset; at + Long.BYTES <= offset + length; at += Long.BYTES) {
             hash = mixed(hash ^ (long) LONGS.get(bytes, at));
         }
+        return hash;
+    }
+
+    /** The bytes after the last whole word. */
+    private static long tail(byte[] bytes, int offset, int length) {
         long tail = 0;
-        for (; at < end; at++) {
+        for (int at = offset + length - length % Long.BYTES; at < offset + length; at++) {
             tail = tail << 8 | bytes[at] & 0xff;
         }
-        return mixed(hash ^ tail);
+        return tail;
     }
 
     /**

@@ -2,7 +2,6 @@ package dev.rondo.server.replication.replica;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.digest.ChunkedScan;
 import dev.rondo.server.replication.digest.SlotDigest;
 import dev.rondo.server.replication.protocol.SyncRequest;
 import dev.rondo.server.replication.state.PendingSyncRequest;
@@ -279,10 +278,7 @@ public final class SyncRequester {
             }
             digest = begin(request);
         }
-        SlotDigest sums = digest;
-        ChunkedScan chunk = new ChunkedScan(settings.chunkBytes());
-        request.cursor = chunk.scan(slot, request.cursor, entry -> sums.add(entry));
-        if (request.cursor != 0) {
+        if (!digest.addNext(slot, settings.chunkBytes())) {
             return false;
         }
         request.bytes = REQUEST_BYTES + digest.buckets() * Long.BYTES;
@@ -300,7 +296,6 @@ public final class SyncRequester {
         Slot slot = request.slot;
         request.sequence = slot.position().sequence();
         request.version = slot.position().lastVersion();
-        request.cursor = 0;
         SlotDigest digest =
                 new SlotDigest(request.number, SlotDigest.buckets(slot.size(), slot.bytes(), settings.bucketEntries()));
         request.digest = digest;

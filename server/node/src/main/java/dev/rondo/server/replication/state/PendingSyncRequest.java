@@ -26,7 +26,6 @@ public final class PendingSyncRequest {
     public int buckets;
     public int bytes; // this field and the next ones are confined to the sync thread
     public int attempts;
-    public long cursor;
 
     public @Nullable SlotDigest digest;
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.rdb.RdbWriter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -118,6 +119,13 @@ public final class RecordWriter {
             return string(string, 0, string.length);
         }
         values.reset();
+        if (value instanceof ChunkedString string) {
+            values.beginString(string.length());
+            number((long) values.size() + string.length()).append(values.array(), 0, values.size());
+            ensure(string.length());
+            string.forEachRun(this::append);
+            return this;
+        }
         DataType.of(value).codec().writeForNode(value, values);
         bytes(values.array(), 0, values.size());
         if (values.size() > KEPT_BYTES) {

@@ -36,7 +36,6 @@ public final class DigestScan {
     private @Nullable SlotDigest digest;
 
     private long sequence;
-    private long cursor;
 
     public DigestScan(Keyspace keyspace, NodeId self, SlotStates states, int chunkBytes) {
         this.keyspace = keyspace;
@@ -99,14 +98,12 @@ public final class DigestScan {
         if (digest == null) {
             digest = new SlotDigest(SEED, 1);
             sequence = slot.position().sequence();
-            cursor = 0;
         }
-        SlotDigest sums = digest;
-        cursor = new ChunkedScan(chunkBytes).scan(slot, cursor, entry -> sums.add(entry));
-        if (cursor == 0) {
-            digests.add(new ReplicaDigest(slot.index(), primary, sequence, sums.total()));
+        boolean isComplete = digest.addNext(slot, chunkBytes);
+        if (isComplete) {
+            digests.add(new ReplicaDigest(slot.index(), primary, sequence, digest.total()));
         }
-        return cursor == 0;
+        return isComplete;
     }
 
     /** Computes the digest of each entry of a slot. Clients may write to the slot meanwhile. */
@@ -114,19 +111,26 @@ public final class DigestScan {
         List<ReplicaDigest.OfEntry> entries = new ArrayList<>();
         long from = 0;
         do {
+            List<Unfinished> found = new ArrayList<>();
             slot.lock();
             try {
                 from = new ChunkedScan(chunkBytes).scan(slot, from, entry -> {
                     SlotDigest digest = new SlotDigest(SEED, 1);
-                    int bytes = digest.add(entry);
-                    entries.add(new ReplicaDigest.OfEntry(
-                            entry.key(), entry.version(), entry.expireAtMs(), digest.total()));
-                    return bytes;
+                    found.add(new Unfinished(entry.key(), entry.version(), entry.expireAtMs(), digest));
+                    return digest.add(entry);
                 });
             } finally {
                 slot.unlock();
             }
+            found.forEach(each -> entries.add(each.finish()));
         } while (from != 0);
         return entries;
+    }
+
+    /** The digest of an entry. A long string is hashed only after the slot is unlocked. */
+    private record Unfinished(byte[] key, long version, long expireAtMs, SlotDigest digest) {
+        ReplicaDigest.OfEntry finish() {
+            return new ReplicaDigest.OfEntry(key, version, expireAtMs, digest.total());
+        }
     }
 }

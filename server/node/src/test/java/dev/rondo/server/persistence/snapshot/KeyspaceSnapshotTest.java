@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
@@ -11,6 +12,7 @@ import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.keyspace.StringEditing;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
@@ -237,9 +239,9 @@ class KeyspaceSnapshotTest {
     }
 
     private static void growInPlace(Slot slot, Entry entry, SplittableRandom random) {
-        slot.changing(entry);
-        StringValue.RawString string = StringValue.growing(entry.value());
-        string.write(random.nextInt(100), Ascii.bytes("" + random.nextInt()));
-        slot.setValue(entry, string);
+        int offset = random.nextInt(100);
+        byte[] patch = Ascii.bytes("" + random.nextInt());
+        StringEditing.prepare(slot, entry, offset + patch.length);
+        entry.string().write(offset, StringBytes.of(patch));
     }
 }

@@ -2,16 +2,16 @@ package dev.rondo.server.persistence.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import dev.rondo.server.encoding.StringValue.RawString;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.keyspace.StringEditing;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
@@ -127,48 +127,24 @@ class SlotSnapshotTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLongBitmapIsLeftToTheOutputAndCopiedOnlyForAChange(boolean isRenamed) throws IOException {
-        byte[] bits = new byte[100_000];
-        RawString bitmap = RawString.owning(bits);
-        Entry entry = slot.add(key(0), bitmap);
+    @ValueSource(ints = {100_000, 1_000_000})
+    void aLongStringIsWrittenAsItWasThoughItsChunksChangeAndAreFreed(int length) throws IOException {
+        Entry entry = slot.add(key(0), new byte[length]);
         RdbWriter expected = RdbWriter.uncompressed();
-        expected.writeKey(key(0), Entry.NO_EXPIRY, bitmap);
+        expected.writeKey(key(0), Entry.NO_EXPIRY, new byte[length]);
         new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
-        assertEquals(0, encoded.size());
-        slot.changing(slot.add(key(1), 1L));
-        assertSame(bits, bitmap.array());
 
-        if (isRenamed) {
-            remove(0, 1);
-        } else {
-            slot.changing(entry);
-        }
-        bitmap.write(5, key(7));
-        bitmap.append(key(7));
+        StringEditing.prepare(slot, entry, length + 1);
+        entry.string().set(5, 1);
+        remove(0, 1);
         RdbWriter written = RdbWriter.uncompressed();
         copies.get(0).writeTo(written);
+        int size = 0;
+        do {
+            assertTrue(written.size() - size <= ChunkedString.MAX_SMALL_BYTES);
+            size = written.size();
+        } while (copies.get(0).writeMore(written));
         assertArrayEquals(expected.toByteArray(), written.toByteArray());
-    }
-
-    @Test
-    void anAssertionFindsAChangeOfASharedBitmapThatWasNotAnnounced() throws IOException {
-        Entry entry = slot.add(key(0), RawString.owning(new byte[100_000]));
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
-        assertThrows(AssertionError.class, () -> slot.changed(entry));
-        slot.changing(entry);
-        slot.changed(entry);
-    }
-
-    @Test
-    void aLongBitmapThatIsWrittenIsNotCopiedForAChange() throws Exception {
-        byte[] bits = new byte[100_000];
-        RawString bitmap = RawString.owning(bits);
-        Entry entry = slot.add(key(0), bitmap);
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
-        assertEquals(List.of(0), writtenKeys());
-        slot.changing(entry);
-        assertSame(bits, bitmap.array());
     }
 
     @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.encoding.Limits;
-import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
@@ -116,7 +116,7 @@ class SlotDigestTest {
         Slot same = filled();
         put(other, "n", 12345L, 1, Entry.NO_EXPIRY);
         put(same, "n", "12345", 1, Entry.NO_EXPIRY);
-        put(other, "s", StringValue.growing(Ascii.bytes("grown")), 1, Entry.NO_EXPIRY);
+        put(other, "s", new RawString(Ascii.bytes("grown")), 1, Entry.NO_EXPIRY);
         put(same, "s", "grown", 1, Entry.NO_EXPIRY);
         assertTrue(of(same).differences(of(other)).isEmpty());
     }

@@ -11,6 +11,7 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.rdb.DumpPayload;
@@ -49,7 +50,12 @@ final class DumpCommands {
 
     private static void dump(Call call) {
         Entry entry = call.read(call.argument(1));
-        call.reply().bulkOrNull(entry == null ? null : call.dump(entry));
+        if (entry != null && entry.unpacked() instanceof ChunkedString string && string.isLarge()) {
+            ChunkedString payload = DumpPayload.inChunks(string, call::requireWorkingRoom);
+            payload.reply(call.reply(), 0, payload.length());
+        } else {
+            call.reply().bulkOrNull(entry == null ? null : call.dump(entry));
+        }
     }
 
     /** The options of RESTORE. The eviction policy decides whether IDLETIME or FREQ is used. */

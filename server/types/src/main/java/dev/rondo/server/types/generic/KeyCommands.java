@@ -12,6 +12,8 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Slot;
@@ -153,9 +155,10 @@ final class KeyCommands {
         }
         if (!same) {
             Slot target = call.slotOf(to);
+            Object value = valueToMove(source);
             call.remove(target, to);
             call.remove(call.slotOf(from), from);
-            call.put(target, to, source.value(), source.expireAtMs()).useMark(source.useMark());
+            call.put(target, to, value, source.expireAtMs()).useMark(source.useMark());
             call.event(EventClass.GENERIC, "rename_from", from);
             call.event(EventClass.GENERIC, "rename_to", to);
         }
@@ -164,6 +167,12 @@ final class KeyCommands {
         } else {
             call.reply().ok();
         }
+    }
+
+    /** The value of a key that is about to be removed. The removal frees the chunks of a string. */
+    private static Object valueToMove(Entry source) {
+        Object value = source.value();
+        return value instanceof ChunkedString ? StringValue.copy(value) : value;
     }
 
     // ---- COPY and MOVE ----
@@ -213,8 +222,9 @@ final class KeyCommands {
             return;
         }
         Slot target = slotIn(call, database, key);
+        Object value = valueToMove(source);
         call.remove(call.slotOf(key), key);
-        Entry moved = call.inDatabase(database, () -> call.put(target, key, source.value(), source.expireAtMs()));
+        Entry moved = call.inDatabase(database, () -> call.put(target, key, value, source.expireAtMs()));
         moved.useMark(source.useMark());
         call.event(EventClass.GENERIC, "move_from", key);
         call.event(EventClass.GENERIC, "move_to", target, moved);

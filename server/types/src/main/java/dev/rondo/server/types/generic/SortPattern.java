@@ -2,6 +2,7 @@ package dev.rondo.server.types.generic;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.datatype.StringType;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.hash.HashValue;
@@ -78,6 +79,9 @@ final class SortPattern {
         }
         if (nameEnd < pattern.length) {
             return entry.value() instanceof HashValue hash ? field(call, hash) : null;
+        }
+        if (entry.unpacked() instanceof ChunkedString string && string.isLarge()) {
+            call.requireWorkingRoom(string.length()); // callers count a copy only when they have it
         }
         return entry.type() == StringType.STRING ? StringValue.bytes(entry.value()) : null;
     }

@@ -4,7 +4,6 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.EventClass;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import java.util.function.LongSupplier;
@@ -16,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param maxStringBytes maximum length of a string in bytes (proto-max-bulk-len)
  */
 record BitAccess(LongSupplier maxStringBytes) {
-    private static final byte[] EMPTY = {};
-
     /** Parses the offset of a bit. */
     long offset(Call call, byte[] text) {
         return checked(call, Arguments.longOrNull(text));
@@ -45,30 +42,9 @@ record BitAccess(LongSupplier maxStringBytes) {
         return offset;
     }
 
-    /**
-     * Returns the string of a key in a form that can be changed in place up to a bit. The change must be stored with
-     * {@link #store}.
-     */
-    static RawString writable(Call call, @Nullable Entry entry, long lastBit) {
-        Object value = entry == null ? EMPTY : Call.stringOf(entry);
-        int minLength = (int) (lastBit >>> 3) + 1;
-        RawString string = call.growing(value, minLength);
-        string.growTo(minLength);
-        return string;
-    }
-
-    /**
-     * Stores a string that {@link #writable} has returned.
-     *
-     * @param changed false if only the encoding has changed; then nobody is notified
-     */
-    static void store(Call call, @Nullable Entry entry, RawString string, boolean changed) {
-        byte[] key = call.argument(1);
-        if (changed) {
-            call.set(key, entry, string, true);
-        } else if (entry != null) {
-            call.slotOf(key).setValue(entry, string);
-        }
+    /** As {@link Call#editString}, for the command's key and up to a bit. */
+    static Entry edit(Call call, @Nullable Entry present, long lastBit) {
+        return call.editString(call.argument(1), present, (int) (lastBit >>> 3) + 1);
     }
 
     /** Publishes the event of written bits. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.types.string;
 
+import dev.rondo.server.encoding.StringBytes;
 import java.util.Locale;
 
 /**
@@ -37,26 +38,26 @@ public record BitField(boolean signed, int bits) {
 
     // ---- in bytes ----
 
-    /** Reads the number at a bit offset. Everything after the first {@code length} bytes counts as zero. */
-    public long read(byte[] bytes, int length, long offset) {
+    /** Reads the number at a bit offset. Everything after the last byte counts as zero. */
+    public long read(StringBytes bytes, long offset) {
         long first = offset >>> 3;
         int skipped = (int) (offset & 7);
         long word = 0;
         for (int i = 0; i < MAX_BYTES - 1; i++) {
-            word = (word << 8) | byteAt(bytes, length, first + i);
+            word = (word << 8) | byteAt(bytes, first + i);
         }
         if (skipped != 0) {
-            word = (word << skipped) | (byteAt(bytes, length, first + MAX_BYTES - 1) >> (8 - skipped));
+            word = (word << skipped) | (byteAt(bytes, first + MAX_BYTES - 1) >> (8 - skipped));
         }
         return signed ? word >> (64 - bits) : word >>> (64 - bits);
     }
 
-    private static int byteAt(byte[] bytes, int length, long at) {
-        return at < length ? bytes[(int) at] & 0xff : 0;
+    private static int byteAt(StringBytes bytes, long at) {
+        return at < bytes.length() ? bytes.get((int) at) & 0xff : 0;
     }
 
     /** Writes the lowest bits of a number at a bit offset. The field must be within the bytes. */
-    public void write(byte[] bytes, long offset, long value) {
+    public void write(StringBytes bytes, long offset, long value) {
         long end = offset + bits;
         int at = (int) ((end - 1) >>> 3);
         int behind = (int) (7 - ((end - 1) & 7)); // bits of the last byte that don't belong to the field
@@ -64,7 +65,7 @@ public record BitField(boolean signed, int bits) {
         for (int left = bits; left > 0; at--) {
             int taken = Math.min(8 - behind, left);
             int mask = ((1 << taken) - 1) << behind;
-            bytes[at] = (byte) ((bytes[at] & ~mask) | ((int) (rest << behind) & mask));
+            bytes.set(at, (bytes.get(at) & ~mask) | ((int) (rest << behind) & mask));
             rest >>>= taken;
             left -= taken;
             behind = 0;

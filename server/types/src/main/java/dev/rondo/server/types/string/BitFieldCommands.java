@@ -8,18 +8,17 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.string.BitField.Overflow;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** BITFIELD and BITFIELD_RO: integers of any width in strings. */
 final class BitFieldCommands {
-    private static final byte[] EMPTY = {};
     private static final int NONE = -1;
     private static final int GET_OPERANDS = 2;
     private static final int WRITE_OPERANDS = 3;
@@ -166,12 +165,10 @@ final class BitFieldCommands {
     // ---- execution ----
 
     private static void read(Call call, List<Step> steps) {
-        @Nullable Object string = call.readString(call.argument(1));
-        byte[] bytes = string == null ? EMPTY : StringValue.array(string);
-        int length = string == null ? 0 : StringValue.length(string);
+        StringBytes string = Objects.requireNonNullElse(call.readString(call.argument(1)), StringValue.EMPTY);
         call.reply().array(steps.size());
         for (Step step : steps) {
-            call.reply().integer(step.field.read(bytes, length, step.offset));
+            call.reply().integer(step.field.read(string, step.offset));
         }
     }
 
@@ -180,16 +177,19 @@ final class BitFieldCommands {
      * this length even if all of them fail. As in Redis, there is no event for growth alone.
      */
     private static void write(Call call, List<Step> steps, long lastBit) {
-        Entry entry = call.write(call.argument(1));
-        int length = entry == null ? 0 : StringValue.length(Call.stringOf(entry));
-        RawString string = BitAccess.writable(call, entry, lastBit);
+        Entry present = call.write(call.argument(1));
+        int length = present == null ? 0 : Call.bytesOf(present).length();
+        Entry entry = BitAccess.edit(call, present, lastBit);
+        StringBytes string = entry.string();
         boolean grown = string.length() != length;
         boolean changed = false;
         call.reply().array(steps.size());
         for (Step step : steps) {
             changed |= apply(call, step, string, grown);
         }
-        BitAccess.store(call, entry, string, changed || grown);
+        if (changed || grown) {
+            call.changed(entry);
+        }
         if (changed) {
             BitAccess.tell(call);
         }
@@ -199,9 +199,9 @@ final class BitFieldCommands {
      * Runs one operation and returns whether it has changed the string. If the string has grown, every write is a
      * change.
      */
-    private static boolean apply(Call call, Step step, RawString string, boolean grown) {
+    private static boolean apply(Call call, Step step, StringBytes string, boolean grown) {
         BitField field = step.field;
-        long old = field.read(string.array(), string.length(), step.offset);
+        long old = field.read(string, step.offset);
         if (step.action == Action.GET) {
             call.reply().integer(old);
             return false;
@@ -214,7 +214,7 @@ final class BitFieldCommands {
             return false;
         }
         long result = field.sum(start, increment, step.overflow);
-        field.write(string.array(), step.offset, result);
+        field.write(string, step.offset, result);
         call.reply().integer(set ? old : result);
         return grown || result != old;
     }

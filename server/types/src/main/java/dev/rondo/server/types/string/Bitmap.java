@@ -1,9 +1,13 @@
 package dev.rondo.server.types.string;
 
+import dev.rondo.server.encoding.StringBytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -12,6 +16,9 @@ import java.util.Locale;
  */
 public final class Bitmap {
     private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
+    /** Operands can have chunks of different sizes, so they are combined in blocks that stay in the cache. */
+    private static final int BLOCK_BYTES = 8 * 1024;
 
     /** How {@link #combine} combines bitmaps. */
     public enum Operation {
@@ -29,34 +36,45 @@ public final class Bitmap {
     private Bitmap() {}
 
     /** The bit at an index within the bytes. */
-    public static boolean get(byte[] bytes, long index) {
-        return (bytes[(int) (index >>> 3)] >> (7 - (index & 7)) & 1) != 0;
+    public static boolean get(StringBytes bytes, long index) {
+        return (bytes.get((int) (index >>> 3)) >> (7 - (index & 7)) & 1) != 0;
     }
 
     /** Sets or clears the bit at an index within the bytes. */
-    public static void set(byte[] bytes, long index, boolean bit) {
+    public static void set(StringBytes bytes, long index, boolean bit) {
         int mask = 0x80 >> (index & 7);
         int at = (int) (index >>> 3);
-        bytes[at] = (byte) (bit ? bytes[at] | mask : bytes[at] & ~mask);
+        bytes.set(at, bit ? bytes.get(at) | mask : bytes.get(at) & ~mask);
     }
 
     // ---- counting ----
 
     /** The number of set bits from {@code from} (inclusive) to {@code to} (exclusive). */
-    public static long count(byte[] bytes, long from, long to) {
+    public static long count(StringBytes bytes, long from, long to) {
         if (from >= to) {
             return 0;
         }
         int first = (int) (from >>> 3);
         int last = (int) ((to - 1) >>> 3);
-        int head = bytes[first] & head(from);
+        int head = bytes.get(first) & head(from);
         if (first == last) {
             return Integer.bitCount(head & tail(to));
         }
-        return Integer.bitCount(head) + countBytes(bytes, first + 1, last) + Integer.bitCount(bytes[last] & tail(to));
+        return Integer.bitCount(head)
+                + countBytes(bytes, first + 1, last)
+                + Integer.bitCount(bytes.get(last) & tail(to));
     }
 
-    private static long countBytes(byte[] bytes, int from, int to) {
+    private static long countBytes(StringBytes bytes, int from, int to) {
+        long count = 0;
+        for (int at = from, run; at < to; at += run) {
+            run = bytes.runAt(at, to);
+            count += countInArray(bytes.arrayAt(at), bytes.offsetAt(at), bytes.offsetAt(at) + run);
+        }
+        return count;
+    }
+
+    private static long countInArray(byte[] bytes, int from, int to) {
         long count = 0;
         int at = from;
         for (; at <= to - Long.BYTES; at += Long.BYTES) {
@@ -84,14 +102,14 @@ public final class Bitmap {
      * The first bit from {@code from} (inclusive) to {@code to} (exclusive) that equals {@code wanted}; -1 if there is
      * none.
      */
-    public static long first(boolean wanted, byte[] bytes, long from, long to) {
+    public static long first(boolean wanted, StringBytes bytes, long from, long to) {
         if (from >= to) {
             return -1;
         }
         int flip = wanted ? 0 : -1; // turns the wanted bits into set bits
         int first = (int) (from >>> 3);
         int last = (int) ((to - 1) >>> 3);
-        int head = (bytes[first] ^ flip) & head(from);
+        int head = (bytes.get(first) ^ flip) & head(from);
         if (first == last) {
             return inByte(first, head & tail(to));
         }
@@ -99,10 +117,22 @@ public final class Bitmap {
             return inByte(first, head);
         }
         long inner = firstInBytes(flip, bytes, first + 1, last);
-        return inner >= 0 ? inner : inByte(last, (bytes[last] ^ flip) & tail(to));
+        return inner >= 0 ? inner : inByte(last, (bytes.get(last) ^ flip) & tail(to));
     }
 
-    private static long firstInBytes(int flip, byte[] bytes, int from, int to) {
+    private static long firstInBytes(int flip, StringBytes bytes, int from, int to) {
+        for (int at = from, run; at < to; at += run) {
+            run = bytes.runAt(at, to);
+            int offset = bytes.offsetAt(at);
+            long found = firstInArray(flip, bytes.arrayAt(at), offset, offset + run);
+            if (found >= 0) {
+                return found + 8L * (at - offset);
+            }
+        }
+        return -1;
+    }
+
+    private static long firstInArray(int flip, byte[] bytes, int from, int to) {
         int at = from;
         for (; at <= to - Long.BYTES; at += Long.BYTES) {
             long word = (long) WORDS.get(bytes, at) ^ flip;
@@ -128,24 +158,32 @@ public final class Bitmap {
     /**
      * Combines one bitmap (NOT) or several. Shorter bitmaps are extended with clear bits.
      *
-     * @param lengths number of bytes of each operand to use
+     * @param result as long as the longest operand
      */
-    public static byte[] combine(Operation operation, byte[][] operands, int[] lengths) {
-        byte[] result = new byte[Arrays.stream(lengths).max().orElse(0)];
-        System.arraycopy(operands[0], 0, result, 0, lengths[0]);
-        if (operation == Operation.NOT) {
-            invert(result);
-        }
-        for (int i = 1; i < operands.length; i++) {
-            byte[] operand = operands[i];
-            int length = lengths[i];
-            switch (operation) {
-                case AND -> and(result, operand, length);
-                case OR -> or(result, operand, length);
-                default -> xor(result, operand, length);
+    public static void combine(Operation operation, List<StringBytes> operands, StringBytes result) {
+        byte[] block = new byte[Math.min(result.length(), BLOCK_BYTES)];
+        byte[] other = new byte[block.length];
+        List<StringBytes> others = new ArrayList<>(operands.subList(1, operands.size()));
+        others.sort(Comparator.comparingInt(StringBytes::length).reversed());
+        for (int at = 0, count; at < result.length(); at += count) {
+            count = Math.min(block.length, result.length() - at);
+            Arrays.fill(block, operands.get(0).read(at, block), block.length, (byte) 0);
+            if (operation == Operation.NOT) {
+                invert(block);
             }
+            for (StringBytes operand : others) {
+                int length = operand.read(at, other);
+                switch (operation) {
+                    case AND -> and(block, other, length);
+                    case OR -> or(block, other, length);
+                    default -> xor(block, other, length);
+                }
+                if (length == 0) {
+                    break; // the shorter operands have ended too
+                }
+            }
+            result.write(at, StringBytes.of(block, 0, count));
         }
-        return result;
     }
 
     // The compiler vectorizes each of these loops.

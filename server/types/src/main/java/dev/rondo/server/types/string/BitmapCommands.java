@@ -10,18 +10,16 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.string.Bitmap.Operation;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /** Commands on strings as arrays of bits: single bits, counting, searching and combining. */
 final class BitmapCommands {
-    private static final byte[] EMPTY = {};
-
     private final BitAccess access;
 
     BitmapCommands(BitAccess access) {
@@ -63,14 +61,14 @@ final class BitmapCommands {
     private void setBit(Call call) {
         long offset = access.offset(call, call.argument(2));
         boolean bit = Arguments.toLong(call.argument(3), 0, 1, "ERR bit is not an integer or out of range") == 1;
-        Entry entry = call.write(call.argument(1));
-        int length = entry == null ? 0 : StringValue.length(Call.stringOf(entry));
-        RawString string = BitAccess.writable(call, entry, offset);
-        boolean former = Bitmap.get(string.array(), offset);
-        Bitmap.set(string.array(), offset, bit);
-        boolean changed = former != bit || string.length() != length;
-        BitAccess.store(call, entry, string, changed);
-        if (changed) {
+        Entry present = call.write(call.argument(1));
+        int length = present == null ? 0 : Call.bytesOf(present).length();
+        Entry entry = BitAccess.edit(call, present, offset);
+        StringBytes string = entry.string();
+        boolean former = Bitmap.get(string, offset);
+        Bitmap.set(string, offset, bit);
+        if (former != bit || string.length() != length) {
+            call.changed(entry);
             BitAccess.tell(call);
         }
         call.reply().integer(former ? 1 : 0);
@@ -78,10 +76,8 @@ final class BitmapCommands {
 
     private void getBit(Call call) {
         long offset = access.offset(call, call.argument(2));
-        Object string = call.readString(call.argument(1));
-        boolean isSet = string != null
-                && offset >> 3 < StringValue.length(string)
-                && Bitmap.get(StringValue.array(string), offset);
+        StringBytes string = call.readString(call.argument(1));
+        boolean isSet = string != null && offset >> 3 < string.length() && Bitmap.get(string, offset);
         call.reply().integer(isSet ? 1 : 0);
     }
 
@@ -110,12 +106,12 @@ final class BitmapCommands {
     }
 
     private static void count(Call call) {
-        Object string = call.readString(call.argument(1));
+        StringBytes string = call.readString(call.argument(1));
         if (string == null) {
             call.reply().integer(0);
             return;
         }
-        int length = StringValue.length(string);
+        int length = string.length();
         Range range = new Range(0, 8L * length);
         if (call.count() == 4 || call.count() == 5) {
             long start = call.longArgument(2);
@@ -128,7 +124,7 @@ final class BitmapCommands {
         } else if (call.count() != 2) {
             throw CommandException.syntax();
         }
-        call.reply().integer(Bitmap.count(StringValue.array(string), range.from, range.to));
+        call.reply().integer(Bitmap.count(string, range.from, range.to));
     }
 
     /** BITPOS. If the request has no end, the string counts as followed by zero bits. */
@@ -137,7 +133,7 @@ final class BitmapCommands {
         if (bit != 0 && bit != 1) {
             throw new CommandException("ERR The bit argument must be 1 or 0.");
         }
-        Object string = call.readString(call.argument(1));
+        StringBytes string = call.readString(call.argument(1));
         if (string == null) {
             call.reply().integer(-bit);
             return;
@@ -145,12 +141,12 @@ final class BitmapCommands {
         if (call.count() > 6) {
             throw CommandException.syntax();
         }
-        int length = StringValue.length(string);
+        int length = string.length();
         long start = call.count() > 3 ? call.longArgument(3) : 0;
         boolean inBits = call.count() == 6 && isInBits(call.argument(5));
         boolean endless = call.count() < 5;
         Range range = Range.of(start, endless ? -1 : call.longArgument(4), length, inBits);
-        long found = Bitmap.first(bit == 1, StringValue.array(string), range.from, range.to);
+        long found = Bitmap.first(bit == 1, string, range.from, range.to);
         boolean behind = found < 0 && endless && bit == 0 && range.from < range.to;
         call.reply().integer(behind ? range.to : found);
     }
@@ -172,22 +168,22 @@ final class BitmapCommands {
             throw new CommandException("ERR BITOP NOT must be called with a single source key.");
         }
         RepeatedKeys.check(call, 3, call.count());
-        byte[][] operands = new byte[call.count() - 3][];
-        int[] lengths = new int[operands.length];
-        for (int i = 0; i < operands.length; i++) {
-            @Nullable Object string = call.readString(call.argument(3 + i));
-            operands[i] = string == null ? EMPTY : StringValue.array(string);
-            lengths[i] = string == null ? 0 : StringValue.length(string);
+        List<StringBytes> operands = new ArrayList<>();
+        for (int i = 3; i < call.count(); i++) {
+            operands.add(Objects.requireNonNullElse(call.readString(call.argument(i)), StringValue.EMPTY));
         }
-        call.requireRoom(Arrays.stream(lengths).max().orElse(0));
+        int length = operands.stream().mapToInt(StringBytes::length).max().orElse(0);
         byte[] target = call.argument(2);
-        byte[] result = Bitmap.combine(operation, operands, lengths);
-        if (result.length == 0) {
+        if (length == 0) {
             call.delete(target);
         } else {
-            call.set(target, RawString.owning(result));
+            call.requireRoom(StringValue.storedBytes(length));
+            Object result = StringValue.padded(
+                    StringValue.EMPTY, length, call.databases().memory().chunks());
+            Bitmap.combine(operation, operands, StringValue.view(result));
+            call.set(target, result);
             call.event(EventClass.STRING, "set", target);
         }
-        call.reply().integer(result.length);
+        call.reply().integer(length);
     }
 }

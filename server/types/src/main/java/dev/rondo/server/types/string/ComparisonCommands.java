@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.StringType;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.string.ValueCondition.Comparison;
@@ -61,7 +62,7 @@ final class ComparisonCommands {
             throw CommandException.wrongArity(call.spec().fullName());
         }
         Entry entry = call.read(call.argument(1));
-        deleteIf(call, entry != null && delExCondition(call, entry).holds(entry.value()));
+        deleteIf(call, entry != null && delExCondition(call, entry).holds(entry.string()));
     }
 
     /** Redis checks the name of the condition only if the key has a string. */
@@ -78,7 +79,7 @@ final class ComparisonCommands {
 
     private static void delIfEq(Call call) {
         Entry entry = call.write(call.argument(1));
-        deleteIf(call, entry != null && StringValue.hasBytes(Call.stringOf(entry), call.argument(2)));
+        deleteIf(call, entry != null && Call.bytesOf(entry).hasBytes(call.argument(2)));
     }
 
     private static void deleteIf(Call call, boolean condition) {
@@ -91,7 +92,7 @@ final class ComparisonCommands {
     }
 
     private static void digest(Call call) {
-        Object string = call.readString(call.argument(1));
+        StringBytes string = call.readString(call.argument(1));
         if (string == null) {
             call.reply().nullBulk();
         } else {

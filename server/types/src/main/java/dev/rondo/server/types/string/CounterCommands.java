@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.FloatIncrement;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
@@ -60,7 +61,12 @@ final class CounterCommands {
     }
 
     private static long toLong(Object string) {
-        return string instanceof Long number ? number : Arguments.toLong(StringValue.bytes(string));
+        return string instanceof Long number ? number : Arguments.toLong(textOf(string));
+    }
+
+    /** No number is as long as a string in chunks. An empty text gives the same error without a huge copy. */
+    private static byte[] textOf(Object string) {
+        return string instanceof ChunkedString ? new byte[0] : StringValue.bytes(string);
     }
 
     private static void addFloat(Call call) {
@@ -68,7 +74,7 @@ final class CounterCommands {
         byte[] addend = call.argument(2);
         Entry entry = call.write(key);
         Object old = entry == null ? Long.valueOf(0) : Call.stringOf(entry);
-        byte[] text = new FloatIncrement(addend).addTo(StringValue.bytes(old), FloatIncrement.NOT_A_FLOAT);
+        byte[] text = new FloatIncrement(addend).addTo(textOf(old), FloatIncrement.NOT_A_FLOAT);
         call.set(key, entry, text, true);
         call.event(EventClass.STRING, "incrbyfloat", key);
         call.propagate(SET, key, text, KEEPTTL);

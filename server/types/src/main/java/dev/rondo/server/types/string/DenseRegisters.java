@@ -1,5 +1,7 @@
 package dev.rondo.server.types.string;
 
+import dev.rondo.server.encoding.StringBytes;
+
 /**
  * The registers of a HyperLogLog with 6 bits each, after the header. They are packed from the lowest bit of the first
  * byte on. Pure functions on the bytes of the string.
@@ -13,26 +15,26 @@ final class DenseRegisters {
 
     private DenseRegisters() {}
 
-    static int get(byte[] bytes, int index) {
+    static int get(StringBytes bytes, int index) {
         int bit = index * BITS;
         int at = HyperLogLog.HEADER_BYTES + bit / 8;
         int shift = bit % 8;
-        int low = (bytes[at] & 0xff) >> shift;
-        return (shift <= 8 - BITS ? low : low | bytes[at + 1] << (8 - shift)) & MASK;
+        int low = (bytes.get(at) & 0xff) >> shift;
+        return (shift <= 8 - BITS ? low : low | bytes.get(at + 1) << (8 - shift)) & MASK;
     }
 
-    static void set(byte[] bytes, int index, int value) {
+    static void set(StringBytes bytes, int index, int value) {
         int bit = index * BITS;
         int at = HyperLogLog.HEADER_BYTES + bit / 8;
         int shift = bit % 8;
-        bytes[at] = (byte) (bytes[at] & ~(MASK << shift) | value << shift);
+        bytes.set(at, bytes.get(at) & ~(MASK << shift) | value << shift);
         if (shift > 8 - BITS) {
-            bytes[at + 1] = (byte) (bytes[at + 1] & ~(MASK >> (8 - shift)) | value >> (8 - shift));
+            bytes.set(at + 1, bytes.get(at + 1) & ~(MASK >> (8 - shift)) | value >> (8 - shift));
         }
     }
 
     /** Raises the register to {@code value}. Returns false if it is at least as high already. */
-    static boolean raise(byte[] bytes, int index, int value) {
+    static boolean raise(StringBytes bytes, int index, int value) {
         if (get(bytes, index) >= value) {
             return false;
         }

@@ -1,11 +1,9 @@
 package dev.rondo.server.types.string;
 
-import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.resp.Ascii;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A string that estimates how many distinct elements were added to it. It has 2^14 registers. A register holds the
@@ -22,7 +20,8 @@ import java.nio.ByteOrder;
  *   <li>the registers
  * </ul>
  *
- * <p>This class is a view of a string, which it changes in place. Not thread-safe.
+ * <p>This class is a view of a string, and changes dense registers in place. It works on a {@linkplain #isCopy copy} of
+ * sparse ones. Not thread-safe.
  */
 public final class HyperLogLog {
     /** The result of {@link #count} for corrupt registers. */
@@ -43,7 +42,6 @@ public final class HyperLogLog {
     private static final int ESTIMATE_AT = 8;
     private static final int OUT_OF_DATE_AT = 15;
     private static final int OUT_OF_DATE = 0x80;
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     /** What happened to an element or a register. */
     public enum Update {
@@ -55,11 +53,12 @@ public final class HyperLogLog {
         CORRUPT
     }
 
-    private final RawString string;
+    private final StringBytes original;
+    private @Nullable SketchBuffer copy;
 
     /** A view of a string that passes {@link #isOne}. */
-    public HyperLogLog(RawString string) {
-        this.string = string;
+    public HyperLogLog(StringBytes string) {
+        this.original = string;
     }
 
     /** A new HyperLogLog without elements. */
@@ -69,30 +68,43 @@ public final class HyperLogLog {
         System.arraycopy(MAGIC, 0, bytes, 0, MAGIC.length);
         bytes[FORM_AT] = SPARSE;
         System.arraycopy(runs, 0, bytes, HEADER_BYTES, runs.length);
-        return new HyperLogLog(RawString.owning(bytes));
+        return new HyperLogLog(StringBytes.of(bytes));
     }
 
     /** Whether a string looks like a HyperLogLog. Checks the header and, if the registers are dense, the length. */
-    public static boolean isOne(Object string) {
-        int length = StringValue.length(string);
-        if (string instanceof Long || length < HEADER_BYTES) {
+    public static boolean isOne(StringBytes string) {
+        if (string.length() < HEADER_BYTES) {
             return false;
         }
-        byte[] bytes = StringValue.array(string);
         for (int i = 0; i < MAGIC.length; i++) {
-            if (bytes[i] != MAGIC[i]) {
+            if (string.get(i) != MAGIC[i]) {
                 return false;
             }
         }
-        return bytes[FORM_AT] == SPARSE || bytes[FORM_AT] == DENSE && length == DenseRegisters.STRING_BYTES;
+        int form = string.get(FORM_AT);
+        return form == SPARSE || form == DENSE && string.length() == DenseRegisters.STRING_BYTES;
     }
 
-    public RawString string() {
-        return string;
+    /** The present string. */
+    public StringBytes string() {
+        return copy == null ? original : copy.view();
+    }
+
+    /** Whether changes have gone to a copy of the string, so that the caller must store {@link #string}. */
+    public boolean isCopy() {
+        return copy != null;
+    }
+
+    /** Returns the copy. Each use of the sparse form scans the runs, which takes longer than copying them. */
+    SketchBuffer buffer() {
+        if (copy == null) {
+            copy = new SketchBuffer(original);
+        }
+        return copy;
     }
 
     public boolean isDense() {
-        return string.array()[FORM_AT] == DENSE;
+        return string().get(FORM_AT) == DENSE;
     }
 
     // ---- changing ----
@@ -111,7 +123,7 @@ public final class HyperLogLog {
 
     private Update raise(int index, int value, long maxSparseBytes) {
         if (!isDense()) {
-            switch (SparseRegisters.raise(string, index, value, maxSparseBytes)) {
+            switch (SparseRegisters.raise(buffer(), index, value, maxSparseBytes)) {
                 case HIGH_ENOUGH -> {
                     return Update.NONE;
                 }
@@ -129,7 +141,7 @@ public final class HyperLogLog {
                 }
             }
         }
-        if (!DenseRegisters.raise(string.array(), index, value)) {
+        if (!DenseRegisters.raise(string(), index, value)) {
             return Update.NONE;
         }
         markOutOfDate();
@@ -142,16 +154,16 @@ public final class HyperLogLog {
             return true;
         }
         byte[] registers = new byte[REGISTERS];
-        if (!SparseRegisters.mergeInto(registers, string)) {
+        if (!SparseRegisters.mergeInto(registers, buffer())) {
             return false;
         }
-        byte[] bytes = new byte[DenseRegisters.STRING_BYTES];
-        System.arraycopy(string.array(), 0, bytes, 0, HEADER_BYTES);
-        bytes[FORM_AT] = DENSE;
+        byte[] header = Arrays.copyOf(buffer().array(), HEADER_BYTES);
+        header[FORM_AT] = DENSE;
+        StringBytes bytes = StringBytes.of(Arrays.copyOf(header, DenseRegisters.STRING_BYTES));
         for (int i = 0; i < REGISTERS; i++) {
             DenseRegisters.set(bytes, i, registers[i]);
         }
-        string.become(bytes);
+        copy = new SketchBuffer(bytes);
         return true;
     }
 
@@ -165,10 +177,10 @@ public final class HyperLogLog {
     /** Raises {@code registers} to the values of this string. Returns false if the string is corrupt. */
     public boolean mergeInto(byte[] registers) {
         if (isDense()) {
-            DenseRegisters.mergeInto(registers, string.array());
+            DenseRegisters.mergeInto(registers, string().toByteArray());
             return true;
         }
-        return SparseRegisters.mergeInto(registers, string);
+        return SparseRegisters.mergeInto(registers, buffer());
     }
 
     /** Raises the registers of this string to {@code registers}. The string must not be corrupt. */
@@ -185,29 +197,36 @@ public final class HyperLogLog {
 
     /** Whether the stored estimate is valid for the present registers. */
     public boolean isUpToDate() {
-        return (string.array()[OUT_OF_DATE_AT] & OUT_OF_DATE) == 0;
+        return (string().get(OUT_OF_DATE_AT) & OUT_OF_DATE) == 0;
     }
 
     /** Marks the stored estimate as outdated. */
     public void markOutOfDate() {
-        string.array()[OUT_OF_DATE_AT] |= (byte) OUT_OF_DATE;
+        StringBytes string = string();
+        string.set(OUT_OF_DATE_AT, string.get(OUT_OF_DATE_AT) | OUT_OF_DATE);
     }
 
     /** The stored estimate. */
     public long remembered() {
-        return (long) LONGS.get(string.array(), ESTIMATE_AT);
+        long estimate = 0;
+        for (int i = 0; i < Long.BYTES; i++) {
+            estimate |= (string().get(ESTIMATE_AT + i) & 0xffL) << 8 * i;
+        }
+        return estimate;
     }
 
     public void remember(long estimate) {
-        LONGS.set(string.array(), ESTIMATE_AT, estimate);
+        for (int i = 0; i < Long.BYTES; i++) {
+            string().set(ESTIMATE_AT + i, (int) (estimate >>> 8 * i));
+        }
     }
 
     /** The estimate for the registers; {@link #CORRUPT} if they are corrupt. */
     public long count() {
         int[] counts = new int[POSSIBLE_VALUES];
         if (isDense()) {
-            DenseRegisters.count(string.array(), counts);
-        } else if (!SparseRegisters.count(string, counts)) {
+            DenseRegisters.count(string().toByteArray(), counts);
+        } else if (!SparseRegisters.count(buffer(), counts)) {
             return CORRUPT;
         }
         return Cardinality.estimate(counts, REGISTERS, RUN_BITS + 1);
@@ -226,7 +245,7 @@ public final class HyperLogLog {
 
     /** The value of a register of a dense string. */
     public int register(int index) {
-        return DenseRegisters.get(string.array(), index);
+        return DenseRegisters.get(string(), index);
     }
 
     public static int registers() {
@@ -235,6 +254,6 @@ public final class HyperLogLog {
 
     /** The runs of a sparse string, as PFDEBUG DECODE shows them. */
     public String runs() {
-        return SparseRegisters.text(string);
+        return SparseRegisters.text(buffer());
     }
 }

@@ -10,13 +10,17 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.command.Routing;
-import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.StringEditing;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.types.string.HyperLogLog.Update;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * HyperLogLogs: strings that estimate how many distinct elements were added to them. The configuration of the primary
@@ -69,18 +73,40 @@ final class HyperLogLogCommands {
         return new CommandException("INVALIDOBJ Corrupted HLL object detected");
     }
 
-    /** The HyperLogLog of an entry. It may be a copy, so it must be stored after a change. */
-    private static HyperLogLog of(Entry entry) {
-        Object string = Call.stringOf(entry);
+    /** The HyperLogLog of an entry, only for reading. */
+    private static HyperLogLog of(Call call, Entry entry) {
+        StringBytes string = Call.bytesOf(entry);
         if (!HyperLogLog.isOne(string)) {
             throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }
-        return new HyperLogLog(StringValue.growing(string));
+        if (string.length() > MemoryBudget.UNRESERVED_BYTES) { // a client has appended to a sparse string
+            call.requireWorkingRoom(3L * string.length());
+        }
+        return new HyperLogLog(string);
     }
 
-    /** Stores the string in the encoding that can be changed in place. Nobody is notified. */
+    /** As {@link #of}, for changes. {@link #store} must follow them. The string becomes "raw", as in Redis. */
+    private static HyperLogLog edit(Call call, Entry entry) {
+        of(call, entry);
+        StringEditing.prepare(call.slotOf(entry), entry, 0);
+        return new HyperLogLog(entry.string());
+    }
+
+    /** Stores the changes that were not made in place. Nobody is notified. */
     private static void store(Call call, Entry entry, HyperLogLog sketch) {
-        call.slotOf(entry).setValue(entry, sketch.string());
+        if (sketch.isCopy()) {
+            call.slotOf(entry).setValue(entry, new RawString(sketch.string().toByteArray()));
+        }
+    }
+
+    /** Stores a new or changed HyperLogLog under the command's key. */
+    private static void write(Call call, @Nullable Entry entry, HyperLogLog sketch) {
+        if (entry == null) {
+            call.set(call.argument(1), null, new RawString(sketch.string().toByteArray()), false);
+        } else {
+            store(call, entry, sketch);
+            call.changed(entry);
+        }
     }
 
     private static long maxSparseBytes(Call call) {
@@ -103,10 +129,7 @@ final class HyperLogLogCommands {
     private static void add(Call call) {
         byte[] key = call.argument(1);
         Entry entry = call.write(key);
-        HyperLogLog sketch = entry == null ? HyperLogLog.empty() : of(entry);
-        if (entry != null) {
-            store(call, entry, sketch);
-        }
+        HyperLogLog sketch = entry == null ? HyperLogLog.empty() : edit(call, entry);
         boolean wasDense = sketch.isDense();
         boolean changed = entry == null;
         if (changed) {
@@ -120,7 +143,7 @@ final class HyperLogLogCommands {
         }
         int added = update == Update.CORRUPT ? at - 1 : at;
         if (changed) {
-            call.set(key, entry, sketch.string(), true);
+            write(call, entry, sketch);
             propagate(call, key, sketch.isDense() && !wasDense, Arrays.copyOf(call.arguments(), added));
         }
         if (changed && update != Update.CORRUPT) {
@@ -148,11 +171,8 @@ final class HyperLogLogCommands {
      * same.
      */
     private static long count(Call call, Entry entry) {
-        HyperLogLog sketch = of(entry);
         boolean mayWrite = call.mustObey() || call.mayMaintain(call.slotOf(entry));
-        if (mayWrite) {
-            store(call, entry, sketch);
-        }
+        HyperLogLog sketch = mayWrite ? edit(call, entry) : of(call, entry);
         if (sketch.isUpToDate()) {
             return sketch.remembered();
         }
@@ -162,6 +182,7 @@ final class HyperLogLogCommands {
         }
         if (mayWrite) {
             sketch.remember(estimate);
+            store(call, entry, sketch);
             call.maintenance().completed(entry);
         }
         return estimate;
@@ -181,7 +202,7 @@ final class HyperLogLogCommands {
             if (entry == null) {
                 continue;
             }
-            HyperLogLog sketch = of(entry);
+            HyperLogLog sketch = of(call, entry);
             dense |= sketch.isDense();
             if (!sketch.mergeInto(registers)) {
                 throw corrupt();
@@ -195,13 +216,13 @@ final class HyperLogLogCommands {
         byte[] registers = HyperLogLog.newRegisters();
         boolean dense = mergeInto(registers, call, 1);
         Entry entry = call.write(key);
-        HyperLogLog target = entry == null ? HyperLogLog.empty() : of(entry);
+        HyperLogLog target = entry == null ? HyperLogLog.empty() : edit(call, entry);
         if (dense && !target.makeDense()) {
             throw corrupt();
         }
         boolean wasDense = target.isDense();
         target.mergeFrom(registers, maxSparseBytes(call));
-        call.set(key, entry, target.string(), true);
+        write(call, entry, target);
         propagate(call, key, target.isDense() && !wasDense, call.arguments());
         call.event(EventClass.STRING, PFADD, key);
         call.reply().ok();
@@ -215,8 +236,7 @@ final class HyperLogLogCommands {
         if (entry == null) {
             throw new CommandException("ERR The specified key does not exist");
         }
-        HyperLogLog sketch = of(entry);
-        store(call, entry, sketch);
+        HyperLogLog sketch = edit(call, entry);
         switch (Ascii.cString(word).toLowerCase(Locale.ROOT)) {
             case "getreg" -> {
                 makeDense(call, entry, sketch);
@@ -245,6 +265,7 @@ final class HyperLogLogCommands {
         if (!sketch.makeDense()) {
             throw corrupt();
         }
+        store(call, entry, sketch);
         call.changedQuietly(entry);
         call.propagate(PFDEBUG, TODENSE, entry.name());
         return true;

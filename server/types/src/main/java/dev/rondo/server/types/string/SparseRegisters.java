@@ -1,7 +1,5 @@
 package dev.rondo.server.types.string;
 
-import dev.rondo.server.encoding.StringValue.RawString;
-
 /**
  * The registers of a HyperLogLog as runs of equal values, after the header, in Redis's format:
  *
@@ -98,7 +96,7 @@ final class SparseRegisters {
      * Adds the number of registers with the value of each index to {@code counts}. Returns false if there are too few
      * or too many registers.
      */
-    static boolean count(RawString string, int[] counts) {
+    static boolean count(SketchBuffer string, int[] counts) {
         byte[] bytes = string.array();
         int end = string.length();
         int total = 0;
@@ -114,7 +112,7 @@ final class SparseRegisters {
      * Raises {@code registers}, one byte each, to the values of these runs. Returns false if there are too few or too
      * many registers.
      */
-    static boolean mergeInto(byte[] registers, RawString string) {
+    static boolean mergeInto(byte[] registers, SketchBuffer string) {
         byte[] bytes = string.array();
         int end = string.length();
         int next = 0;
@@ -135,7 +133,7 @@ final class SparseRegisters {
     }
 
     /** The runs as text: "z:" or "Z:" with the number of zeros, "v:" with the value and its number. */
-    static String text(RawString string) {
+    static String text(SketchBuffer string) {
         byte[] bytes = string.array();
         int end = string.length();
         StringBuilder text = new StringBuilder();
@@ -159,7 +157,7 @@ final class SparseRegisters {
      *
      * @param maxBytes maximum length to which the string may grow
      */
-    static Outcome raise(RawString string, int index, int value, long maxBytes) {
+    static Outcome raise(SketchBuffer string, int index, int value, long maxBytes) {
         if (value > MAX_VALUE) {
             return Outcome.TOO_LARGE;
         }
@@ -213,7 +211,7 @@ final class SparseRegisters {
     }
 
     /** Merges neighbouring runs of equal values among a few runs, starting at an offset, if one run can hold both. */
-    private static void merge(RawString string, int from) {
+    private static void merge(SketchBuffer string, int from) {
         byte[] nothing = {};
         int at = from;
         for (int i = 0; i < RUNS_TO_MERGE && at < string.length(); i++) {

@@ -10,7 +10,9 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
+import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.StringType;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
@@ -106,6 +108,7 @@ final class StringCommands {
     }
 
     private static void set(Call call) {
+        call.requireRoomToCopy(call.argument(2).length);
         if (call.count() == 3) {
             set(call, call.argument(1), call.argument(2));
             call.reply().ok();
@@ -173,6 +176,7 @@ final class StringCommands {
             call.reply().integer(0);
             return;
         }
+        call.requireRoomToCopy(value.length);
         set(call, key, value);
         call.propagate(SET, key, value);
         call.reply().integer(1);
@@ -182,6 +186,7 @@ final class StringCommands {
         byte[] key = call.argument(1);
         byte[] value = call.argument(3);
         long expireAtMs = KeyExpiry.toUnixMs(call, call.longArgument(2), seconds, false);
+        call.requireRoomToCopy(value.length);
         setExpiring(call, key, call.write(key), value, expireAtMs);
         call.reply().ok();
     }
@@ -189,6 +194,7 @@ final class StringCommands {
     private static void getSet(Call call) {
         byte[] key = call.argument(1);
         byte[] value = call.argument(2);
+        call.requireRoomToCopy(value.length);
         Entry present = call.read(key);
         replyWithValue(call.reply(), present);
         call.requireWholeReply();
@@ -199,8 +205,7 @@ final class StringCommands {
 
     private static void getDel(Call call) {
         byte[] key = call.argument(1);
-        Object value = call.readString(key);
-        reply(call.reply(), value);
+        replyWithValue(call.reply(), call.read(key));
         call.requireWholeReply();
         if (call.delete(key)) {
             call.propagate(KeyExpiry.DEL, key);
@@ -215,9 +220,9 @@ final class StringCommands {
             call.reply().nullBulk();
             return;
         }
-        Object value = Call.stringOf(entry);
+        StringBytes string = Call.bytesOf(entry);
         long expireAtMs = options.expireAtMs(call);
-        reply(call.reply(), value);
+        string.reply(call.reply(), 0, string.length());
         call.requireWholeReply();
         if (options.isAbsolute() && call.isPast(expireAtMs)) {
             call.delete(key);
@@ -266,6 +271,11 @@ final class StringCommands {
     }
 
     private static void setPairs(Call call) {
+        long bytes = 0;
+        for (int i = 2; i < call.count(); i += 2) {
+            bytes += call.argument(i).length;
+        }
+        call.requireRoomToCopy(bytes);
         for (int i = 1; i < call.count(); i += 2) {
             set(call, call.argument(i), call.argument(i + 1));
         }
@@ -273,23 +283,13 @@ final class StringCommands {
 
     /** Replies with the value of an entry, which must be a string. */
     private static void replyWithValue(ReplyWriter reply, @Nullable Entry entry) {
-        if (entry != null && entry.isPackedString()) {
-            reply.bulk(entry.array(), entry.keyEnd(), entry.array().length - entry.keyEnd());
-        } else {
-            reply(reply, entry == null ? null : Call.stringOf(entry));
-        }
-    }
-
-    static void reply(ReplyWriter reply, @Nullable Object string) {
-        if (string == null) {
+        if (entry == null) {
             reply.nullBulk();
-        } else if (string instanceof byte[] bytes) {
-            reply.bulk(bytes);
-        } else if (string instanceof Long number) {
-            reply.bulkLong(number);
+        } else if (entry.packing() == Packing.INTEGER) {
+            reply.bulkLong((Long) entry.value());
         } else {
-            StringValue.RawString raw = (StringValue.RawString) string;
-            reply.bulk(raw.array(), 0, raw.length());
+            StringBytes string = Call.bytesOf(entry);
+            string.reply(reply, 0, string.length());
         }
     }
 }

@@ -95,7 +95,7 @@ final class StringOptions {
      */
     boolean allow(@Nullable Entry present) {
         if (condition != null) {
-            return present == null ? condition.holdsForMissingKey() : condition.holds(Call.stringOf(present));
+            return present == null ? condition.holdsForMissingKey() : condition.holds(Call.bytesOf(present));
         }
         return present == null ? !onlyIfPresent : !onlyIfAbsent;
     }

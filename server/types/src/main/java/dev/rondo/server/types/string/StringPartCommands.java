@@ -10,8 +10,8 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.datatype.StringType;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.encoding.StringValue.RawString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
@@ -67,23 +67,28 @@ final class StringPartCommands {
         byte[] more = call.argument(2);
         Entry entry = call.write(key);
         if (entry == null) {
+            call.requireRoomToCopy(more.length);
             call.set(key, null, StringValue.of(more), false);
             call.event(EventClass.STRING, "append", key);
             call.reply().integer(more.length);
             return;
         }
-        Object value = Call.stringOf(entry);
-        requireLength(call, (long) StringValue.length(value) + more.length);
-        RawString raw = call.growing(value, StringValue.length(value) + more.length);
-        raw.append(more);
-        call.replace(entry, raw);
-        call.event(EventClass.STRING, "append", key);
-        call.reply().integer(raw.length());
+        write(call, entry, Call.bytesOf(entry).length(), more, "append");
+    }
+
+    /** Writes into the string of the command's key, which grows as necessary, and replies with its length. */
+    private void write(Call call, @Nullable Entry present, long offset, byte[] patch, String event) {
+        requireLength(call, offset > Integer.MAX_VALUE ? offset : offset + patch.length);
+        Entry entry = call.editString(call.argument(1), present, Math.toIntExact(offset + patch.length));
+        StringBytes string = entry.string();
+        string.write((int) offset, StringBytes.of(patch));
+        call.changed(entry, EventClass.STRING, event);
+        call.reply().integer(string.length());
     }
 
     private static void strLen(Call call) {
-        Object value = call.readString(call.argument(1));
-        call.reply().integer(value == null ? 0 : StringValue.length(value));
+        StringBytes string = call.readString(call.argument(1));
+        call.reply().integer(string == null ? 0 : string.length());
     }
 
     private void setRange(Call call) {
@@ -94,17 +99,12 @@ final class StringPartCommands {
             throw new CommandException("ERR offset is out of range");
         }
         Entry entry = call.write(key);
-        Object value = entry == null ? EMPTY : Call.stringOf(entry);
+        int length = entry == null ? 0 : Call.bytesOf(entry).length();
         if (patch.length == 0) {
-            call.reply().integer(StringValue.length(value));
-            return;
+            call.reply().integer(length);
+        } else {
+            write(call, entry, offset, patch, "setrange");
         }
-        requireLength(call, offset > Integer.MAX_VALUE ? offset : offset + patch.length);
-        RawString raw = call.growing(value, (int) offset + patch.length);
-        raw.write((int) offset, patch);
-        call.set(key, entry, raw, true);
-        call.event(EventClass.STRING, "setrange", key);
-        call.reply().integer(raw.length());
     }
 
     /**
@@ -120,8 +120,8 @@ final class StringPartCommands {
     private static void getRange(Call call) {
         long start = call.longArgument(2);
         long end = call.longArgument(3);
-        Object value = call.readString(call.argument(1));
-        int length = value == null ? 0 : StringValue.length(value);
+        StringBytes value = call.readString(call.argument(1));
+        int length = value == null ? 0 : value.length();
         if (start < 0 && end < 0 && start > end) {
             call.reply().bulk(EMPTY);
             return;
@@ -131,7 +131,7 @@ final class StringPartCommands {
         if (value == null || start > end) {
             call.reply().bulk(EMPTY);
         } else {
-            call.reply().bulk(StringValue.array(value), (int) start, (int) (end - start + 1));
+            value.reply(call.reply(), (int) start, (int) end + 1);
         }
     }
 
@@ -183,7 +183,7 @@ final class StringPartCommands {
         if (entry.type() != StringType.STRING) {
             throw new CommandException("ERR The specified keys must contain string values");
         }
-        call.requireWorkingRoom(StringValue.length(entry.value()));
+        call.requireWorkingRoom(entry.string().length());
         return StringValue.bytes(entry.value());
     }
 

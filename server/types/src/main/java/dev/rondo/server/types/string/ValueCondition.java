@@ -2,6 +2,7 @@ package dev.rondo.server.types.string;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
 import java.util.Locale;
@@ -49,16 +50,16 @@ record ValueCondition(Comparison comparison, byte[] operand) {
      *
      * @throws CommandException if the operand should be a digest and has another length
      */
-    boolean holds(Object string) {
+    boolean holds(StringBytes string) {
         return switch (comparison) {
-            case IFEQ -> StringValue.hasBytes(string, operand);
-            case IFNE -> !StringValue.hasBytes(string, operand);
+            case IFEQ -> string.hasBytes(operand);
+            case IFNE -> !string.hasBytes(operand);
             case IFDEQ -> hasDigest(string);
             case IFDNE -> !hasDigest(string);
         };
     }
 
-    private boolean hasDigest(Object string) {
+    private boolean hasDigest(StringBytes string) {
         if (operand.length != DIGEST_DIGITS) {
             throw new CommandException("ERR must be exactly " + DIGEST_DIGITS + " hexadecimal characters");
         }

@@ -3,6 +3,7 @@ package dev.rondo.server.types.string;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.types.string.BitField.Overflow;
 import java.math.BigInteger;
 import java.util.Random;
@@ -47,13 +48,14 @@ class BitFieldTest {
         byte[] bytes = new byte[21];
         new Random(seed).nextBytes(bytes);
         byte[] before = bytes.clone();
-        field.write(bytes, offset, value);
-        assertEquals(wrapped(field, BigInteger.valueOf(value)), field.read(bytes, bytes.length, offset));
+        field.write(StringBytes.of(bytes), offset, value);
+        assertEquals(
+                wrapped(field, BigInteger.valueOf(value)), field.read(StringBytes.of(bytes, 0, bytes.length), offset));
         for (int i = 0; i < 8 * bytes.length; i++) {
             int place = offset + field.bits() - 1 - i; // of the value's bits
             boolean inside = place >= 0 && place < field.bits();
-            boolean expected = inside ? (value >> place & 1) != 0 : Bitmap.get(before, i);
-            assertEquals(expected, Bitmap.get(bytes, i));
+            boolean expected = inside ? (value >> place & 1) != 0 : Bitmap.get(StringBytes.of(before), i);
+            assertEquals(expected, Bitmap.get(StringBytes.of(bytes), i));
         }
     }
 
@@ -68,8 +70,10 @@ class BitFieldTest {
         byte[] padded = new byte[30];
         System.arraycopy(bytes, 0, padded, 0, length);
         BitField field = new BitField(true, bits);
-        assertEquals(field.read(padded, padded.length, offset), field.read(bytes, length, offset));
-        assertEquals(0, field.read(bytes, length, 1L << 40));
+        assertEquals(
+                field.read(StringBytes.of(padded, 0, padded.length), offset),
+                field.read(StringBytes.of(bytes, 0, length), offset));
+        assertEquals(0, field.read(StringBytes.of(bytes, 0, length), 1L << 40));
     }
 
     @Property(tries = 3000)

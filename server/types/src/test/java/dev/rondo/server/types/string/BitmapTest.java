@@ -3,8 +3,11 @@ package dev.rondo.server.types.string;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.types.string.Bitmap.Operation;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -42,9 +45,9 @@ class BitmapTest {
             firstSet = set && firstSet < 0 ? i : firstSet;
             firstClear = !set && firstClear < 0 ? i : firstClear;
         }
-        assertEquals(count, Bitmap.count(bytes, from, to));
-        assertEquals(firstSet, Bitmap.first(true, bytes, from, to));
-        assertEquals(firstClear, Bitmap.first(false, bytes, from, to));
+        assertEquals(count, Bitmap.count(StringBytes.of(bytes), from, to));
+        assertEquals(firstSet, Bitmap.first(true, StringBytes.of(bytes), from, to));
+        assertEquals(firstClear, Bitmap.first(false, StringBytes.of(bytes), from, to));
     }
 
     @Property
@@ -53,10 +56,10 @@ class BitmapTest {
         byte[] bytes = new byte[125];
         new Random(seed).nextBytes(bytes);
         byte[] before = bytes.clone();
-        Bitmap.set(bytes, index, bit);
-        assertEquals(bit, Bitmap.get(bytes, index));
+        Bitmap.set(StringBytes.of(bytes), index, bit);
+        assertEquals(bit, Bitmap.get(StringBytes.of(bytes), index));
         for (int i = 0; i < 8 * bytes.length; i++) {
-            assertEquals(i == index ? bit : bit(before, i), Bitmap.get(bytes, i));
+            assertEquals(i == index ? bit : bit(before, i), Bitmap.get(StringBytes.of(bytes), i));
         }
     }
 
@@ -66,7 +69,7 @@ class BitmapTest {
         byte[][] operands = new byte[operation == Operation.NOT ? 1 : 1 + random.nextInt(4)][];
         int[] lengths = new int[operands.length];
         for (int i = 0; i < operands.length; i++) {
-            operands[i] = new byte[random.nextInt(100)];
+            operands[i] = new byte[random.nextInt(random.nextInt(10) == 0 ? 30_000 : 100)];
             random.nextBytes(operands[i]);
             lengths[i] = random.nextInt(operands[i].length + 1);
         }
@@ -82,17 +85,23 @@ class BitmapTest {
             }
             expected[at] = (byte) result;
         }
-        assertArrayEquals(expected, Bitmap.combine(operation, operands, lengths));
+        List<StringBytes> views = new ArrayList<>();
+        for (int i = 0; i < operands.length; i++) {
+            views.add(StringBytes.of(operands[i], 0, lengths[i]));
+        }
+        byte[] result = new byte[expected.length];
+        Bitmap.combine(operation, views, StringBytes.of(result));
+        assertArrayEquals(expected, result);
     }
 
     @Test
     void offsetsBeyondTwoToThe31AreNoProblem() {
         byte[] bytes = new byte[(1 << 28) + 1];
         long index = 8L * bytes.length - 1;
-        Bitmap.set(bytes, index, true);
-        assertEquals(1, Bitmap.count(bytes, 0, index + 1));
-        assertEquals(index, Bitmap.first(true, bytes, 0, index + 1));
-        assertEquals(0, Bitmap.first(false, bytes, 0, index + 1));
-        assertEquals(-1, Bitmap.first(true, bytes, 0, index));
+        Bitmap.set(StringBytes.of(bytes), index, true);
+        assertEquals(1, Bitmap.count(StringBytes.of(bytes), 0, index + 1));
+        assertEquals(index, Bitmap.first(true, StringBytes.of(bytes), 0, index + 1));
+        assertEquals(0, Bitmap.first(false, StringBytes.of(bytes), 0, index + 1));
+        assertEquals(-1, Bitmap.first(true, StringBytes.of(bytes), 0, index));
     }
 }

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.encoding.StringValue.RawString;
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.string.HyperLogLog.Update;
 import dev.rondo.server.types.string.SparseRegisters.Outcome;
@@ -30,7 +31,7 @@ class HyperLogLogTest {
     }
 
     private static HyperLogLog ofHex(String hex) {
-        return new HyperLogLog(RawString.owning(HexFormat.of().parseHex(hex)));
+        return new HyperLogLog(StringBytes.of(HexFormat.of().parseHex(hex)));
     }
 
     private static byte[] registers(HyperLogLog sketch) {
@@ -44,7 +45,7 @@ class HyperLogLogTest {
         HyperLogLog sketch = HyperLogLog.empty();
         assertTrue(sketch.makeDense());
         for (int i = 0; i < REGISTERS; i++) {
-            DenseRegisters.set(sketch.string().array(), i, values[i]);
+            DenseRegisters.set(sketch.string(), i, values[i]);
         }
         return sketch;
     }
@@ -95,7 +96,7 @@ class HyperLogLogTest {
     void bothFormsHoldWhatPlainRegistersHold(@ForAll long seed, @ForAll @IntRange(min = 1, max = 600) int changes) {
         Random random = new Random(seed);
         int[] model = new int[REGISTERS];
-        RawString sparse = HyperLogLog.empty().string();
+        SketchBuffer sparse = HyperLogLog.empty().buffer();
         HyperLogLog dense = dense(model);
         int range = random.nextBoolean() ? REGISTERS : 100; // near one another runs are split and merged
         int start = random.nextInt(REGISTERS - range + 1);
@@ -106,14 +107,14 @@ class HyperLogLogTest {
             model[index] = Math.max(model[index], value);
             Outcome expected = higher ? Outcome.RAISED : Outcome.HIGH_ENOUGH;
             assertEquals(expected, SparseRegisters.raise(sparse, index, value, ANY_SIZE));
-            assertEquals(higher, DenseRegisters.raise(dense.string().array(), index, value));
+            assertEquals(higher, DenseRegisters.raise(dense.string(), index, value));
         }
         byte[] expected = new byte[REGISTERS];
         for (int i = 0; i < REGISTERS; i++) {
             expected[i] = (byte) model[i];
             assertEquals(model[i], dense.register(i));
         }
-        HyperLogLog view = new HyperLogLog(sparse);
+        HyperLogLog view = new HyperLogLog(sparse.view());
         assertArrayEquals(expected, registers(view));
         assertArrayEquals(expected, registers(dense));
         assertEquals(dense.count(), view.count());
@@ -169,7 +170,7 @@ class HyperLogLogTest {
 
     @Test
     void aValueAbove32NeedsTheDenseForm() {
-        RawString sparse = HyperLogLog.empty().string();
+        SketchBuffer sparse = HyperLogLog.empty().buffer();
         assertEquals(Outcome.RAISED, SparseRegisters.raise(sparse, 0, 32, ANY_SIZE));
         assertEquals(Outcome.TOO_LARGE, SparseRegisters.raise(sparse, 0, 33, ANY_SIZE));
     }
@@ -187,20 +188,20 @@ class HyperLogLogTest {
         }
         HyperLogLog few = ofHex(header + "00");
         assertEquals(Update.CORRUPT, few.add(Ascii.bytes("a"), ANY_SIZE));
-        assertEquals(Outcome.CORRUPT, SparseRegisters.raise(few.string(), 1, 1, ANY_SIZE));
-        assertEquals(Outcome.RAISED, SparseRegisters.raise(few.string(), 0, 1, ANY_SIZE));
+        assertEquals(Outcome.CORRUPT, SparseRegisters.raise(few.buffer(), 1, 1, ANY_SIZE));
+        assertEquals(Outcome.RAISED, SparseRegisters.raise(few.buffer(), 0, 1, ANY_SIZE));
     }
 
     @Test
     void otherStringsAreNone() {
-        assertFalse(HyperLogLog.isOne(5L));
-        assertFalse(HyperLogLog.isOne(new byte[0]));
-        assertFalse(HyperLogLog.isOne(Ascii.bytes("HYLL\1\0\0\0")));
-        assertFalse(HyperLogLog.isOne(Ascii.bytes("HYLL\2" + "\0".repeat(20))));
-        assertFalse(HyperLogLog.isOne(Ascii.bytes("HYLL\0" + "\0".repeat(12304))));
-        assertFalse(HyperLogLog.isOne(Ascii.bytes("hyll\1" + "\0".repeat(20))));
-        assertTrue(HyperLogLog.isOne(Ascii.bytes("HYLL\0" + "\0".repeat(12299))));
-        assertTrue(HyperLogLog.isOne(Ascii.bytes("HYLL\1" + "\0".repeat(11))));
+        assertFalse(HyperLogLog.isOne(StringValue.view(5L)));
+        assertFalse(HyperLogLog.isOne(StringValue.view(new byte[0])));
+        assertFalse(HyperLogLog.isOne(StringValue.view(Ascii.bytes("HYLL\1\0\0\0"))));
+        assertFalse(HyperLogLog.isOne(StringValue.view(Ascii.bytes("HYLL\2" + "\0".repeat(20)))));
+        assertFalse(HyperLogLog.isOne(StringValue.view(Ascii.bytes("HYLL\0" + "\0".repeat(12304)))));
+        assertFalse(HyperLogLog.isOne(StringValue.view(Ascii.bytes("hyll\1" + "\0".repeat(20)))));
+        assertTrue(HyperLogLog.isOne(StringValue.view(Ascii.bytes("HYLL\0" + "\0".repeat(12299)))));
+        assertTrue(HyperLogLog.isOne(StringValue.view(Ascii.bytes("HYLL\1" + "\0".repeat(11)))));
     }
 
     /** Whoever writes any bytes behind the header gets an answer, not an exception. */
@@ -209,10 +210,10 @@ class HyperLogLogTest {
         byte[] header = Ascii.bytes("HYLL\1" + "\0".repeat(11));
         byte[] bytes = Arrays.copyOf(header, header.length + runs.length);
         System.arraycopy(runs, 0, bytes, header.length, runs.length);
-        HyperLogLog sketch = new HyperLogLog(RawString.owning(bytes));
+        HyperLogLog sketch = new HyperLogLog(StringBytes.of(bytes));
         Random random = new Random(seed);
         for (int i = 0; i < 20; i++) {
-            SparseRegisters.raise(sketch.string(), random.nextInt(REGISTERS), 1 + random.nextInt(32), ANY_SIZE);
+            SparseRegisters.raise(sketch.buffer(), random.nextInt(REGISTERS), 1 + random.nextInt(32), ANY_SIZE);
         }
         assertEquals(sketch.count() != HyperLogLog.CORRUPT, sketch.mergeInto(HyperLogLog.newRegisters()));
         assertFalse(sketch.runs().contains("null"));

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof.file;
 
+import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.rdb.Crc64;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -23,7 +24,7 @@ final class Block {
 
     private static final int CHUNK_BYTES = 256 * 1024;
     /** Minimum length of the arguments that are not copied. */
-    private static final int LARGE_BYTES = 64 * 1024;
+    private static final int LARGE_BYTES = ChunkPool.LARGE_CHUNK_BYTES;
 
     private static final byte[] SELECT = Ascii.bytes("SELECT");
     private static final byte[][] MULTI = {Ascii.bytes("MULTI")};

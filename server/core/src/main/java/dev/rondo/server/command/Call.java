@@ -23,6 +23,8 @@ import dev.rondo.server.keyspace.StringEditing;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -60,6 +62,7 @@ public final class Call extends Invocation {
     private final CommitPath notingClient = this::commit;
     private final Maintenance maintenance = new Maintenance(this);
     private final ServedSlots servedSlots = new ServedSlots(this);
+    private final List<Slot> unreclaimed = new ArrayList<>(); // where the last command has left records to free
 
     private @Nullable Slot slot;
     private @Nullable Slot effectSlot;
@@ -121,6 +124,7 @@ public final class Call extends Invocation {
         isWrite = false;
         scriptEffectBytes = 0;
         changes.clear();
+        unreclaimed.clear();
     }
 
     /** Starts the replay of effects that a primary produced. Nothing expires by the clock of this node. */
@@ -152,7 +156,7 @@ public final class Call extends Invocation {
         effectSlot = first;
     }
 
-    /** Starts the next command of this call. */
+    /** Starts the next command of this call. The entries of the last one may end. */
     @Override
     public void command(CommandSpec newSpec, byte[][] newArguments) {
         super.command(newSpec, newArguments);
@@ -160,6 +164,27 @@ public final class Call extends Invocation {
         dirty = false;
         explicitEffects = false;
         late = null;
+        if (!unreclaimed.isEmpty()) {
+            reclaim();
+        }
+    }
+
+    /** A transaction holds its locks to its end, but must not keep all values that it has replaced. */
+    private void reclaim() {
+        for (Slot each : unreclaimed) {
+            if (each.isLockedByMe()) {
+                each.reclaim();
+            }
+        }
+        unreclaimed.clear();
+    }
+
+    private void reclaimLater(Slot home) {
+        if (home.isWorthReclaiming()
+                && (isInGroup() || mustObey())
+                && (unreclaimed.isEmpty() || unreclaimed.get(unreclaimed.size() - 1) != home)) {
+            unreclaimed.add(home);
+        }
     }
 
     /** Tells the {@link HashTable#hash} of a key that the next command will use. */
@@ -684,9 +709,10 @@ public final class Call extends Invocation {
             return false;
         }
         long at = stamp(home);
-        home.remove(stored, at);
+        home.remove(entry, at);
         home.listeners().touched(stored, callerOrNull());
         dirty = true;
+        reclaimLater(home);
         return true;
     }
 
@@ -745,6 +771,7 @@ public final class Call extends Invocation {
         home.setVersion(entry, stamp(home));
         home.listeners().touched(entry, callerOrNull());
         dirty = true;
+        reclaimLater(home);
     }
 
     /** The version of everything that this call writes to the slot. */

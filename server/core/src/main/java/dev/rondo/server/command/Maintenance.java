@@ -39,7 +39,7 @@ public final class Maintenance {
     void remove(Slot home, Entry entry) {
         byte[] key = entry.key();
         call.changing(home);
-        home.remove(key, entry.version());
+        home.remove(entry, entry.version());
         home.listeners().expired(key, call.callerOrNull());
         call.stats().expired++;
         call.event(EventClass.EXPIRED, "expired", home, entry);
@@ -50,7 +50,7 @@ public final class Maintenance {
     public void evict(Slot home, Entry entry) {
         byte[] key = entry.key();
         call.changing(home);
-        home.remove(key, entry.version());
+        home.remove(entry, entry.version());
         home.listeners().touched(key);
         call.stats().evicted++;
         call.event(EventClass.EVICTED, "evicted", home, entry);
@@ -89,7 +89,7 @@ public final class Maintenance {
         home.changed(entry);
         call.event(of, event, home, entry);
         if (((Value) entry.value()).isEmpty()) {
-            home.remove(entry.key(), entry.version());
+            home.remove(entry, entry.version());
             call.event(EventClass.GENERIC, "del", home, entry);
         }
         home.listeners().touched(entry.key(), call.callerOrNull());

@@ -13,18 +13,23 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A way to keep a small value without objects of its own, as the last bytes of an array that also has its key. The
- * objects around a small collection would take about as much memory as its elements. Packing never changes what OBJECT
+ * A way to keep a small value without objects of its own, in the record of its key. Packing never changes what OBJECT
  * ENCODING returns. The formats exist only in memory. Immutable.
  *
  * <p>The class is final and handles strings itself, so that GET and SET make no virtual call.
  */
 public final class Packing {
-    /**
-     * Maximum length of a packed value. Each change copies a packed collection, and for larger values the objects
-     * matter little. No element is shorter than two bytes, so one byte can count them.
-     */
-    public static final int MAX_BYTES = 500;
+    /** Maximum length of a packed string. It leaves room in a record for the header and for nearly any key. */
+    public static final int MAX_STRING_BYTES = StringValue.MAX_PACKED_BYTES;
+
+    /** Maximum length of a packed collection. Each command copies it, and for larger ones the objects matter little. */
+    public static final int MAX_COLLECTION_BYTES = 2048;
+
+    /** Each {@link #id} is below this number. */
+    public static final int IDS = 30;
+
+    /** Packings are constants of their types. So this array changes only while those classes are initialized. */
+    private static final Packing[] BY_ID = new Packing[IDS];
 
     /** A string as it is. */
     public static final Packing BYTES = new Packing(StringType.STRING, null, null);
@@ -40,9 +45,10 @@ public final class Packing {
     /** Restores a collection from what {@link Packable#pack} has written; see {@link #read}. */
     @FunctionalInterface
     public interface Unpacker<V> {
-        V unpack(byte[] source, int at);
+        V unpack(byte[] source, int from, int to);
     }
 
+    private final int id;
     private final DataType<?> type;
     private final @Nullable Function<Object, @Nullable Packable> elements; // null for strings
     private final @Nullable Unpacker<?> unpacker; // null for strings
@@ -52,10 +58,36 @@ public final class Packing {
         this.type = type;
         this.elements = elements;
         this.unpacker = unpacker;
+        synchronized (BY_ID) {
+            id = Arrays.asList(BY_ID).indexOf(null);
+            if (id < 0) {
+                throw new IllegalStateException("a record can't tell more than " + IDS + " packings apart");
+            }
+            BY_ID[id] = this;
+        }
+    }
+
+    /** The number by which a record names its packing. */
+    public int id() {
+        return id;
+    }
+
+    public static Packing withId(int id) {
+        return BY_ID[id];
+    }
+
+    /** Whether a number is the id of a packing that keeps a string as it is. Those are created first. */
+    public static boolean isBytes(int id) {
+        return id < INTEGER.id;
+    }
+
+    /** Whether a number is the id of a packing for collections. */
+    public static boolean isCollection(int id) {
+        return id > INTEGER.id && id < IDS;
     }
 
     /**
-     * Creates the packing for one encoding of a collection.
+     * Creates the packing for one encoding of a collection. The result must be kept as a constant.
      *
      * @param elements returns null unless the elements alone are enough to restore the value with its encoding
      */
@@ -76,7 +108,7 @@ public final class Packing {
         }
         Packing packing = DataType.of(value).packing(value);
         Packable packable = packing == null ? null : packing.elementsOf(value);
-        return packable != null && packable.packedBytes() <= MAX_BYTES ? packing : null;
+        return packable != null && packable.packedBytes() <= MAX_COLLECTION_BYTES ? packing : null;
     }
 
     private @Nullable Packable elementsOf(Object value) {
@@ -103,17 +135,14 @@ public final class Packing {
         }
     }
 
-    /**
-     * The value that is packed from {@code at} to the end of the array. A string is a copy. A collection reads from the
-     * array until its first change, so the array must stay as it is. No change of the result affects the array.
-     */
-    public Object read(byte[] source, int at) {
+    /** An independent copy of the value that is packed in {@code source[from..to)}. */
+    public Object read(byte[] source, int from, int to) {
         if (this == BYTES || this == RAW) {
-            byte[] bytes = Arrays.copyOfRange(source, at, source.length);
+            byte[] bytes = Arrays.copyOfRange(source, from, to);
             return this == RAW ? new RawString(bytes) : bytes;
         }
         return this == INTEGER
-                ? Long.valueOf((long) LONGS.get(source, at))
-                : requireNonNull(unpacker).unpack(source, at);
+                ? Long.valueOf((long) LONGS.get(source, from))
+                : requireNonNull(unpacker).unpack(source, from, to);
     }
 }

@@ -36,10 +36,10 @@ public enum StringType implements DataType<Object> {
     @Override
     public @Nullable Packing packing(Object string) {
         if (string instanceof byte[] bytes) {
-            return bytes.length <= Packing.MAX_BYTES ? Packing.BYTES : null;
+            return bytes.length <= Packing.MAX_STRING_BYTES ? Packing.BYTES : null;
         }
         if (string instanceof RawString raw) {
-            return raw.bytes().length <= Packing.MAX_BYTES ? Packing.RAW : null;
+            return raw.bytes().length <= Packing.MAX_STRING_BYTES ? Packing.RAW : null;
         }
         return string instanceof Long ? Packing.INTEGER : null;
     }

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash table from byte strings to nodes. It resizes a few buckets at a time, so no look-up or change takes time in
- * proportion to its size. The keys of a slot, the fields of a hash and the members of a set are such nodes. Not
+ * proportion to its size. The fields of a hash and the members of a set are such nodes. Not
  * thread-safe.
  *
  * <p>{@link #scan} visits every node that is present from start to end at least once, even if nodes are added or
@@ -18,9 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class HashTable<N extends HashTable.Node<N>> {
     /** An element with a key. It can be in one table at a time. */
     public abstract static class Node<N extends Node<N>> {
-        /** The key. A subclass that keeps more in this array overrides {@link #key} and {@link #hasKey}. */
-        protected byte[] bytes;
-
+        final byte[] bytes;
         final int hash;
 
         @Nullable N next;
@@ -37,13 +35,8 @@ public final class HashTable<N extends HashTable.Node<N>> {
         }
 
         /** The key, which must not be changed. */
-        public byte[] key() {
+        public final byte[] key() {
             return bytes;
-        }
-
-        /** Whether {@link #key} has these bytes. */
-        protected boolean hasKey(byte[] key) {
-            return Arrays.equals(bytes, key);
         }
 
         /** The {@link HashTable#hash} of the key. */
@@ -58,9 +51,6 @@ public final class HashTable<N extends HashTable.Node<N>> {
      * line, and each collision that it avoids saves a cache miss.
      */
     private static final int MAX_HALF_FILLED_BUCKETS = 16;
-
-    /** Maximum number of buckets that are allocated in advance. The expected nodes may never come. */
-    private static final int MAX_EXPECTED = 8192;
 
     /** A table shrinks to half when it has more than this many buckets for each node. */
     private static final int SHRINK_RATIO = 8;
@@ -88,7 +78,6 @@ public final class HashTable<N extends HashTable.Node<N>> {
 
     private @Nullable N[] buckets = noBuckets();
     private @Nullable N[] old = buckets; // while resizing: the table that is being emptied into buckets
-    private int mask; // buckets.length - 1, or 0; lets the processor load a bucket and the length in parallel
     private int oldNext; // the first bucket of old that may hold nodes
     private int size;
 
@@ -125,46 +114,13 @@ public final class HashTable<N extends HashTable.Node<N>> {
         return found != null || old.length == 0 ? found : in(old[hash & old.length - 1], key, hash);
     }
 
-    /**
-     * The node that {@link #find} probably compares first. Reads without any lock, so it may return another one or
-     * none.
-     */
-    public @Nullable N glance(int hash) {
-        @Nullable N[] present = buckets;
-        int index = hash & mask;
-        return present == null || index >= present.length ? null : present[index];
-    }
-
-    /** Reads the bucket of a key, but not its first node. The result has no meaning. Requires no lock. */
-    public int loadBucket(int hash) {
-        return glance(hash) == null ? 0 : 1;
-    }
-
-    /** The node that {@link #find} probably compares after this one. Reads without any lock, like {@link #glance}. */
-    public static <N extends Node<N>> @Nullable N glanceAfter(N node) {
-        return node.next;
-    }
-
     private @Nullable N in(@Nullable N first, byte[] key, int hash) {
         for (N node = first; node != null; node = node.next) {
-            if (node.hash == hash && node.hasKey(key)) {
+            if (node.hash == hash && Arrays.equals(node.bytes, key)) {
                 return node;
             }
         }
         return null;
-    }
-
-    /** Whether this very node is in the table. */
-    public boolean contains(N node) {
-        return isIn(buckets, node) || isIn(old, node);
-    }
-
-    private boolean isIn(@Nullable N[] table, N node) {
-        N present = table.length == 0 ? null : table[node.hash & table.length - 1];
-        while (present != null && present != node) {
-            present = present.next;
-        }
-        return present != null;
     }
 
     /** Adds a node. Its key must not be present. */
@@ -176,14 +132,6 @@ public final class HashTable<N extends HashTable.Node<N>> {
         }
         link(node);
         size++;
-    }
-
-    /** Gives an empty table room for this many nodes, but for at most {@link #MAX_EXPECTED}. */
-    public void expect(long nodes) {
-        if (size == 0 && nodes > MAX_HALF_FILLED_BUCKETS) {
-            clear();
-            startResize(2 * Integer.highestOneBit((int) Math.min(nodes, MAX_EXPECTED) - 1));
-        }
     }
 
     /** The number of nodes at which the table grows. */
@@ -229,7 +177,7 @@ public final class HashTable<N extends HashTable.Node<N>> {
         int index = hash & table.length - 1;
         N previous = null;
         for (N node = table[index]; node != null; node = node.next) {
-            if (node.hash == hash && node.hasKey(key)) {
+            if (node.hash == hash && Arrays.equals(node.bytes, key)) {
                 if (previous == null) {
                     table[index] = node.next;
                 } else {
@@ -246,7 +194,6 @@ public final class HashTable<N extends HashTable.Node<N>> {
     public void clear() {
         buckets = noBuckets();
         old = buckets;
-        mask = 0;
         oldNext = 0;
         size = 0;
     }
@@ -255,22 +202,13 @@ public final class HashTable<N extends HashTable.Node<N>> {
         old = buckets;
         oldNext = 0;
         buckets = newBuckets(newLength);
-        mask = newLength - 1;
         while (old.length != 0 && old.length <= BUCKETS_MOVED_AT_ONCE) {
             moveSome();
         }
     }
 
-    /** Whether the nodes are spread over two arrays. Then a search may have to look in both. */
-    public boolean isResizing() {
-        return old.length != 0;
-    }
-
-    /**
-     * Moves a few buckets to the new array. Adding and removing do this too, but a table may see neither for a long
-     * time. Must not be called during a visit.
-     */
-    public void moveSome() {
+    /** Moves a few buckets to the new array. */
+    private void moveSome() {
         int step = old.length > buckets.length ? SHRINKING_BUCKETS_PER_STEP : GROWING_BUCKETS_PER_STEP;
         int end = Math.min(old.length, oldNext + step);
         for (; oldNext < end; oldNext++) {
@@ -329,18 +267,9 @@ public final class HashTable<N extends HashTable.Node<N>> {
     }
 
     /** Increments the masked bits of the cursor from the highest bit down. */
-    private static long nextCursor(long cursor, int tableMask) {
+    public static long nextCursor(long cursor, int tableMask) {
         int highestZero = Integer.highestOneBit(~(int) cursor & tableMask);
         return highestZero == 0 ? 0 : cursor & highestZero - 1 | highestZero;
-    }
-
-    /** Visits the nodes with this {@link #hash}. The visitor must not change the table. */
-    public void forEachWithHash(int hash, Consumer<N> visitor) {
-        scan(hash, node -> {
-            if (node.hash == hash) {
-                visitor.accept(node);
-            }
-        });
     }
 
     /** Visits all nodes. The visitor must not change the table. */

@@ -15,18 +15,15 @@ public final class IntSet implements Packable {
     private static final byte[] NO_BYTES = {};
 
     private byte[] bytes;
-    private int begin; // offset of the first number
     private int width; // bytes of each number
     private int size;
-    private boolean isBorrowed; // the array must be copied before a change
 
     public IntSet() {
-        this(NO_BYTES, 0, MIN_WIDTH, 0);
+        this(NO_BYTES, MIN_WIDTH, 0);
     }
 
-    private IntSet(byte[] bytes, int begin, int width, int size) {
+    private IntSet(byte[] bytes, int width, int size) {
         this.bytes = bytes;
-        this.begin = begin;
         this.width = width;
         this.size = size;
     }
@@ -38,14 +35,12 @@ public final class IntSet implements Packable {
         for (int i = 0; i < sorted.length; i++) {
             writeLittleEndian(bytes, i * width, sorted[i], width);
         }
-        return new IntSet(bytes, 0, width, sorted.length);
+        return new IntSet(bytes, width, sorted.length);
     }
 
-    /** What {@link #pack} has written to the end of an array. The set never changes this array. */
-    public static IntSet borrowing(byte[] source, int at) {
-        IntSet set = new IntSet(source, at + 1, source[at], (source.length - at - 1) / source[at]);
-        set.isBorrowed = true;
-        return set;
+    /** A copy of what {@link #pack} has written to {@code source[from..to)}. */
+    public static IntSet unpack(byte[] source, int from, int to) {
+        return new IntSet(Packable.copyOut(source, from + 1, to), source[from], (to - from - 1) / source[from]);
     }
 
     private static int widthOf(long value) {
@@ -62,7 +57,7 @@ public final class IntSet implements Packable {
     }
 
     private int offset(int index) {
-        return begin + index * width;
+        return index * width;
     }
 
     public boolean contains(long value) {
@@ -90,7 +85,7 @@ public final class IntSet implements Packable {
         if (index < size && get(index) == value) {
             return false;
         }
-        if (isBorrowed || widthOf(value) > width || offset(size + 1) > bytes.length) {
+        if (widthOf(value) > width || offset(size + 1) > bytes.length) {
             reallocate(Math.max(width, widthOf(value)));
         }
         System.arraycopy(bytes, offset(index), bytes, offset(index + 1), (size - index) * width);
@@ -105,7 +100,7 @@ public final class IntSet implements Packable {
         if (index == size || get(index) != value) {
             return false;
         }
-        if (isBorrowed || (size + Long.BYTES) * width < bytes.length / 4) {
+        if ((size + Long.BYTES) * width < bytes.length / 4) {
             reallocate(width);
         }
         size--;
@@ -117,20 +112,18 @@ public final class IntSet implements Packable {
     private void reallocate(int newWidth) {
         byte[] target = new byte[Math.multiplyExact(size + size / 8 + 4, newWidth)];
         if (newWidth == width) {
-            System.arraycopy(bytes, begin, target, 0, size * width);
+            System.arraycopy(bytes, 0, target, 0, size * width);
         } else {
             for (int i = 0; i < size; i++) {
                 writeLittleEndian(target, i * newWidth, get(i), newWidth);
             }
         }
         bytes = target;
-        begin = 0;
         width = newWidth;
-        isBorrowed = false;
     }
 
     public IntSet copy() {
-        return new IntSet(Arrays.copyOfRange(bytes, begin, offset(size)), 0, width, size);
+        return new IntSet(Arrays.copyOf(bytes, offset(size)), width, size);
     }
 
     @Override
@@ -141,7 +134,7 @@ public final class IntSet implements Packable {
     @Override
     public void pack(byte[] target, int at) {
         target[at] = (byte) width;
-        System.arraycopy(bytes, begin, target, at + 1, size * width);
+        System.arraycopy(bytes, 0, target, at + 1, size * width);
     }
 
     /** The length of the present array. */

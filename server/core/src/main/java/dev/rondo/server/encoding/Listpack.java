@@ -101,11 +101,10 @@ public final class Listpack implements Packable {
         return new Listpack(bytes, 0, size, elements.length);
     }
 
-    /** What {@link #pack} has written to the end of an array. The listpack never changes this array. */
-    public static Listpack borrowing(byte[] source, int at) {
-        Listpack pack = new Listpack(source, at + 1, source.length, source[at] & 0xff);
-        pack.isBorrowed = true;
-        return pack;
+    /** A copy of what {@link #pack} has written to {@code source[from..to)}. */
+    public static Listpack unpack(byte[] source, int from, int to) {
+        int start = from + COUNT_BYTES;
+        return new Listpack(Packable.copyOut(source, start, to), 0, to - start, Packable.readCount(source, from));
     }
 
     // ---- reading ----
@@ -477,13 +476,13 @@ public final class Listpack implements Packable {
 
     @Override
     public int packedBytes() {
-        return 1 + end - begin;
+        return COUNT_BYTES + end - begin;
     }
 
     @Override
     public void pack(byte[] target, int at) {
-        target[at] = (byte) count;
-        System.arraycopy(bytes, begin, target, at + 1, end - begin);
+        Packable.writeCount(target, at, count);
+        System.arraycopy(bytes, begin, target, at + COUNT_BYTES, end - begin);
     }
 
     /** The bytes in Redis's layout. */

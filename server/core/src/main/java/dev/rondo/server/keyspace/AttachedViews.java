@@ -29,10 +29,9 @@ record AttachedViews(CopyOnWriteView[] all) {
         }
     }
 
-    void clearing(Slot slot, long bytes) {
-        if (all.length > 0) {
-            Entry[] entries = slot.snapshot();
-            Stream.of(all).forEach(view -> view.clearing(entries, bytes));
+    void clearing(ClearedEntries entries, long bytes) {
+        for (CopyOnWriteView view : all) {
+            view.clearing(entries, bytes);
         }
     }
 

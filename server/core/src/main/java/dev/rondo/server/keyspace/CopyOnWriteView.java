@@ -16,7 +16,7 @@ public interface CopyOnWriteView {
         default void changing(Entry entry) {}
 
         @Override
-        default void clearing(Entry[] all, long bytes) {}
+        default void clearing(ClearedEntries all, long bytes) {}
 
         @Override
         default boolean has(Entry entry) {
@@ -34,11 +34,11 @@ public interface CopyOnWriteView {
     default void dropped(Entry entry) {}
 
     /**
-     * Called before all entries are removed. Nobody changes them afterwards.
+     * Called when all entries are removed. Nobody changes them afterwards.
      *
      * @param bytes their memory. That of the node no longer includes it
      */
-    void clearing(Entry[] all, long bytes);
+    void clearing(ClearedEntries all, long bytes);
 
     /** Whether the state of the entry is kept, so that the entry may differ from it. */
     boolean has(Entry entry);

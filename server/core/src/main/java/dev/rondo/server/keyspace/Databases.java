@@ -62,6 +62,7 @@ public final class Databases {
         Keyspace first = create(0);
         this.existing = List.of(first);
         keyspaces.set(0, first);
+        memory.slabs().moveWith(new RecordMover(memory.slabs(), this::existing));
     }
 
     /** Lets keys and hash fields expire only at times that the cluster agrees on. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.encoding.HashTable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -127,7 +126,7 @@ final class ExpirySearch {
      * <p>A pass over all entries finds out when the next one expires. After a pass, a large slot is left alone for a
      * while, one millisecond per thousand entries. Otherwise every single expired key would cost a pass.
      */
-    List<Entry> findExpired(HashTable<Entry> entries, long nowMs, int maxVisited) {
+    List<Entry> findExpired(Records entries, long nowMs, int maxVisited) {
         if (cursor == 0) {
             if (hashes != null && !partsExpire) {
                 return searchList(hashes, entries, nowMs);
@@ -138,7 +137,7 @@ final class ExpirySearch {
     }
 
     /** Also drops the hashes that are no longer needed. */
-    private List<Entry> searchList(int[] list, HashTable<Entry> entries, long nowMs) {
+    private List<Entry> searchList(int[] list, Records entries, long nowMs) {
         int[] before = Arrays.copyOf(list, listed);
         Arrays.sort(before);
         List<Entry> expired = new ArrayList<>();
@@ -155,7 +154,7 @@ final class ExpirySearch {
                     if (entry.isExpired(nowMs)) {
                         expired.add(entry);
                     } else {
-                        note(entry.expireAtMs);
+                        note(entry.expireAtMs());
                     }
                 }
             });
@@ -172,7 +171,7 @@ final class ExpirySearch {
         listed = 0;
     }
 
-    private List<Entry> continuePass(HashTable<Entry> entries, long nowMs, int maxVisited) {
+    private List<Entry> continuePass(Records entries, long nowMs, int maxVisited) {
         List<Entry> expired = new ArrayList<>();
         int[] visited = {0};
         do {
@@ -188,7 +187,7 @@ final class ExpirySearch {
                     expired.add(entry);
                 } else {
                     passEarliestMs = Math.min(passEarliestMs, partAtMs);
-                    passEarliestMs = entry.hasExpiry() ? Math.min(passEarliestMs, entry.expireAtMs) : passEarliestMs;
+                    passEarliestMs = entry.hasExpiry() ? Math.min(passEarliestMs, entry.expireAtMs()) : passEarliestMs;
                 }
             });
             visited[0]++; // empty buckets take time too

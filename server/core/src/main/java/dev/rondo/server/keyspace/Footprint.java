@@ -1,16 +1,19 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.slab.Slabs;
 import org.jspecify.annotations.Nullable;
 
-/** Estimates the memory of entries from the layout of their objects. Pure functions. */
+/** The memory of entries: their records, and the objects of values that are not packed. Pure functions. */
 public final class Footprint {
-    /** The fields of {@link Entry} besides those of a table node: a reference, an int and two longs. */
-    private static final long ENTRY_BYTES = ObjectSize.ofNode(ObjectSize.REFERENCE + 4 + 2 * 8);
+    /** A place in {@link ValueObjects}. */
+    private static final long OBJECT_PLACE_BYTES = ObjectSize.REFERENCE + Integer.BYTES;
 
+    private static final long LONG_KEY_BYTES = ObjectSize.of(2 * ObjectSize.REFERENCE);
     private static final long LONG_BYTES = ObjectSize.of(4 + 8);
 
     private Footprint() {}
@@ -20,14 +23,33 @@ public final class Footprint {
         return ofEntry(entry) + ofValue(entry.unpacked());
     }
 
-    /** Bytes of the entry that this key and value would get. A few too many if they will share one array. */
+    /** Bytes of the entry that this key and value would get. */
     public static long of(byte[] key, Object value) {
-        return ENTRY_BYTES + ObjectSize.ofArray(Entry.KEY_START + key.length) + ofValue(value);
+        Packing packing = Records.packingOf(key.length, value);
+        if (packing != null) {
+            return ofRecord(RecordLayout.length(key.length, packing.length(value)));
+        }
+        long keyBytes =
+                key.length > RecordLayout.MAX_KEY_BYTES ? ofLongKey(key) : ofRecord(RecordLayout.length(key.length, 0));
+        return keyBytes + OBJECT_PLACE_BYTES + ofValue(value);
     }
 
-    /** Bytes of an entry with its array, but without a value that has objects of its own. */
+    /** Bytes of an entry without a value that has objects of its own. */
     private static long ofEntry(Entry entry) {
-        return ENTRY_BYTES + ObjectSize.ofArray(entry.array().length);
+        int shape = entry.shape();
+        if (!RecordLayout.hasObject(shape)) {
+            return ofRecord(RecordLayout.lengthOf(shape));
+        }
+        return OBJECT_PLACE_BYTES
+                + (entry.hasLongKey() ? ofLongKey(entry.array()) : ofRecord(RecordLayout.lengthOf(shape)));
+    }
+
+    private static long ofRecord(int length) {
+        return (long) Slabs.footprint(length) + HandleTable.BYTES_PER_KEY;
+    }
+
+    private static long ofLongKey(byte[] key) {
+        return ofRecord(RecordLayout.length(0, 0)) + LONG_KEY_BYTES + ObjectSize.ofArray(key.length);
     }
 
     /** Bytes of an entry as last recorded in the account of its slot. */
@@ -50,7 +72,7 @@ public final class Footprint {
 
     /** Bytes of {@code count} entries without their keys and values. */
     public static long ofEntries(long count) {
-        return count * ENTRY_BYTES;
+        return count * ofRecord(RecordLayout.HEADER_BYTES);
     }
 
     private static long ofValue(@Nullable Object value) {

@@ -150,7 +150,7 @@ public final class Keyspace {
 
     /** Like {@link ExpirySearch#findExpired} for a locked slot. Notes when the next search is due. */
     List<Entry> findExpired(Slot slot, long nowMs, int maxVisited) {
-        List<Entry> expired = slot.expiry().findExpired(slot.table(), nowMs, maxVisited);
+        List<Entry> expired = slot.expiry().findExpired(slot.records(), nowMs, maxVisited);
         contents.noteExpiry(slot);
         return expired;
     }

@@ -46,6 +46,7 @@ public final class MemoryUse implements MemoryBudget {
     private static final int TOLERANCE_DIVISOR = 32;
 
     private final Slabs slabs = new Slabs();
+    private final LazyFree lazyFree = new LazyFree(slabs);
     private final EvictionDebts debts = new EvictionDebts();
     private final ChunkPool chunks = new ChunkPool();
     private final SyncBudget syncBudget = new SyncBudget(this);
@@ -77,6 +78,10 @@ public final class MemoryUse implements MemoryBudget {
     /** The allocator for the keys and values of all slots. */
     public Slabs slabs() {
         return slabs;
+    }
+
+    public LazyFree lazyFree() {
+        return lazyFree;
     }
 
     /** The memory limit and the rules of eviction. */

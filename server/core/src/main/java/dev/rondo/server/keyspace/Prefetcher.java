@@ -2,7 +2,7 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
-import java.util.Arrays;
+import dev.rondo.server.slab.Slabs;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -23,15 +23,16 @@ public final class Prefetcher {
     private static final int MAX_KEY_BYTES = 256;
     /** The index of the first key in a request that runs a script. */
     private static final int KEYS_OF_SCRIPT = 3;
-    /** Maximum number of steps along one chain of a table. */
-    private static final int MAX_CHAIN = 4;
+
+    private static final int CACHE_LINE_BYTES = 64;
+    /** Maximum bytes that are loaded of a record. The processor detects a longer read itself. */
+    private static final int MAX_LOADED_BYTES = 4 * CACHE_LINE_BYTES;
 
     private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
     private final int[] slots = new int[MAX_KEYS];
     private final Slot[] homes = new Slot[MAX_KEYS]; // the slots themselves
     private final int[] hashes = new int[MAX_KEYS];
-    private final @Nullable Entry[] entries = new Entry[MAX_KEYS];
-    private final int[] searching = new int[MAX_KEYS]; // indexes of keys that still need their entries
+    private final long[] handles = new long[MAX_KEYS];
     private int size;
     private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless
@@ -49,12 +50,7 @@ public final class Prefetcher {
             }
         }
         loadSlots(keyspace);
-        loadFirstEntries();
-        int left = size;
-        for (int step = 0; step < MAX_CHAIN && left > 0; step++) {
-            left = followChains(left);
-        }
-        loadValues();
+        loadRecords(keyspace.memory().slabs());
     }
 
     /** The argument that is the first key in most commands; null if there is none, or if it is long. */
@@ -81,43 +77,36 @@ public final class Prefetcher {
             seen += homes[i].loadParts();
         }
         for (int i = 0; i < size; i++) {
-            seen += homes[i].table().loadBucket(hashes[i]);
+            seen += homes[i].records().table().loadPlace(hashes[i]);
         }
     }
 
-    private void loadFirstEntries() {
+    private void loadRecords(Slabs slabs) {
+        int found = 0;
         for (int i = 0; i < size; i++) {
-            entries[i] = homes[i].glance(hashes[i]);
+            handles[found] = homes[i].glance(hashes[i]);
+            found += handles[found] == Slabs.NONE ? 0 : 1;
         }
-        for (int i = 0; i < size; i++) {
-            Entry entry = entries[i];
-            searching[i] = i;
-            seen += entry == null ? 0 : entry.load();
+        for (int i = 0; i < found; i++) {
+            byte[] slab = slabs.array(handles[i]);
+            int at = Slabs.offset(handles[i]);
+            seen += slab[at] + slab[at + RecordLayout.HEADER_BYTES];
+        }
+        for (int i = 0; i < found; i++) {
+            seen += loadRest(slabs.array(handles[i]), Slabs.offset(handles[i]));
         }
     }
 
-    /** Loads the successor of each entry that has another hash. Returns the number of keys that are still searched. */
-    private int followChains(int count) {
-        int left = 0;
-        for (int i = 0; i < count; i++) {
-            int index = searching[i];
-            Entry entry = entries[index];
-            if (entry != null && entry.hash() != hashes[index]) {
-                Entry after = HashTable.glanceAfter(entry);
-                entries[index] = after;
-                searching[left++] = index;
-                seen += after == null ? 0 : after.load();
-            }
+    /** Loads the key and the start of the value. Without the lock, the length of the record can be any number. */
+    private static int loadRest(byte[] slab, int at) {
+        int length = Math.min(RecordLayout.lengthOf(RecordLayout.shape(slab, at)), MAX_LOADED_BYTES);
+        int sum = 0;
+        for (int i = Math.min(at + length, slab.length) - 1;
+                i > at + RecordLayout.HEADER_BYTES;
+                i -= CACHE_LINE_BYTES) {
+            sum += slab[i];
         }
-        return left;
-    }
-
-    private void loadValues() {
-        for (int i = 0; i < size; i++) {
-            Entry entry = entries[i];
-            seen += entry == null ? 0 : entry.loadParts();
-        }
-        Arrays.fill(entries, 0, size, null); // or they would keep deleted values in memory
+        return sum;
     }
 
     /**

@@ -23,7 +23,7 @@ public final class SelectiveRemoval {
             Entry[] leaving = entriesOf(slot, database);
             slot.deletions().noteRemoved(() -> leaving);
             for (Entry entry : leaving) {
-                slot.takeOut(entry.key());
+                slot.takeOut(entry);
             }
         }
         slot.deletions().noteFlush(database, version);
@@ -52,11 +52,12 @@ public final class SelectiveRemoval {
 
     private static void removeOlder(Slot slot, Entry[] entries, long version) {
         assert slot.isLockedByMe();
-        Entry[] older =
-                Arrays.stream(entries).filter(entry -> entry.version < version).toArray(Entry[]::new);
+        Entry[] older = Arrays.stream(entries)
+                .filter(entry -> entry.version() < version)
+                .toArray(Entry[]::new);
         slot.deletions().noteRemoved(() -> older);
         for (Entry entry : older) {
-            remove(slot, entry.key());
+            remove(slot, entry);
         }
         slot.listeners().doubt(); // the flush also concerns keys that are not here
     }
@@ -69,15 +70,15 @@ public final class SelectiveRemoval {
         for (Entry entry : slot.snapshot()) {
             byte[] key = entry.key();
             if (chosen.test(key)) {
-                remove(slot, key);
+                remove(slot, entry);
                 discarded.add(key);
             }
         }
         return discarded;
     }
 
-    private static void remove(Slot slot, byte[] key) {
-        slot.takeOut(key);
-        slot.listeners().touched(key);
+    private static void remove(Slot slot, Entry entry) {
+        slot.takeOut(entry);
+        slot.listeners().touched(entry, null);
     }
 }

@@ -4,17 +4,14 @@ import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.StringValue;
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.server.slab.Slabs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One of the 16384 slots: the unit of ownership, atomicity, order and replication.
@@ -30,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>The slot has the lock, the ownership and the entries. Its lock also guards its {@link #position}, {@link
  * #listeners} and {@link #deletions}.
  */
-public final class Slot {
+public final class Slot extends ReservableLock {
     /** The role of this node for the slot. */
     public enum Role {
         /** The node has no usable replica. Requests are sent elsewhere. */
@@ -43,24 +40,17 @@ public final class Slot {
         PARKED
     }
 
-    private static final Logger log = LoggerFactory.getLogger(Slot.class);
-    /** A thread spins for up to about ten microseconds before it sleeps at the lock. Waking it would take longer. */
-    private static final int MAX_SPINS = 200;
-
     private static final Entry[] NO_ENTRIES = {};
 
     private final int database;
     private final int index;
-    private final ReentrantLock lock = new ReentrantLock();
-    private HashTable<Entry> entries = new HashTable<>();
+    private Records entries;
     private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
     private final ExpirySearch expiry = new ExpirySearch();
     private volatile Role role = Role.ABSENT;
     private boolean inSync;
     private boolean whole;
     private long unpublishedSizes; // see KeyCounts.publishKeys
-    private volatile @Nullable SlotReservation slotReservation; // written under the lock
-    private @Nullable Runnable whenReleased; // null unless a change waits for the occupant
     private @Nullable Waitlist parked;
     private final SlotPosition position = new SlotPosition(this);
     private final SlotListeners listeners;
@@ -78,6 +68,7 @@ public final class Slot {
         this.database = database;
         this.index = index;
         this.memory = memory;
+        this.entries = new Records(memory.slabs(), index);
         this.listeners = new SlotListeners(this, tracking, contents.tracked);
         this.deletions = new SlotDeletions(this, contents.deletions);
     }
@@ -111,46 +102,22 @@ public final class Slot {
 
     // ---- lock ----
 
-    public void lock() {
-        for (int spins = 0; spins < MAX_SPINS; spins++) {
-            if (lock.tryLock()) {
-                return;
-            }
-            Thread.onSpinWait();
+    /** If keys with waiting clients were changed and their queues were not served, notifies one of these clients. */
+    @Override
+    void unlocking(boolean isOutermost) {
+        assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
+        if (unpublishedSizes != 0 && isOutermost && !isOccupied()) {
+            publishSize();
         }
-        lock.lock();
-    }
-
-    /**
-     * Releases the lock. If keys with waiting clients were changed and their queues were not served, notifies one of
-     * these clients first.
-     */
-    public void unlock() {
-        try {
-            assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
-            if (unpublishedSizes != 0 && lock.getHoldCount() == 1 && slotReservation == null) {
-                publishSize();
-            }
-            listeners.announceTouchedQueues();
-            if (unpacked != null && lock.getHoldCount() == 1) {
-                UnpackedEntries changed = unpacked;
-                unpacked = null;
-                changed.pack(this);
-            }
-            if (entries.isResizing() && lock.getHoldCount() == 1) {
-                entries.moveSome();
-            }
-        } finally {
-            lock.unlock();
+        listeners.announceTouchedQueues();
+        if (isOutermost) {
+            reclaim();
         }
     }
 
-    public boolean tryLock() {
-        return lock.tryLock();
-    }
-
-    public boolean isLockedByMe() {
-        return lock.isHeldByCurrentThread();
+    @Override
+    void occupied() {
+        contents.occupied.add(index);
     }
 
     // ---- ownership ----
@@ -203,7 +170,7 @@ public final class Slot {
         if (!stays && mayHaveReaders()) {
             listeners.untrack();
         }
-        if (slotReservation == null) {
+        if (!isOccupied()) {
             publishSize();
         }
         boolean wasServed = isServed();
@@ -226,6 +193,7 @@ public final class Slot {
     }
 
     /** Whether the keys count as this node's own, not as a replica. They do until a handover is complete. */
+    @Override
     public boolean isServed() {
         Role present = role;
         return present == Role.PRIMARY || present == Role.PARKED;
@@ -262,70 +230,6 @@ public final class Slot {
             parked = null;
             waiting.release();
         }
-    }
-
-    // ---- reservation ----
-
-    /** Reserves the slot for a script. */
-    public void occupy(SlotReservation reservation) {
-        assert isLockedByMe();
-        if (slotReservation == null) {
-            publishSize();
-        }
-        slotReservation = reservation;
-        contents.occupied.add(index);
-    }
-
-    /** Ends the reservation by a script, unless the slot was taken from it. Then makes the change that has waited. */
-    public void release(SlotReservation leaving) {
-        assert isLockedByMe();
-        if (slotReservation != leaving) {
-            return;
-        }
-        publishSize();
-        slotReservation = null;
-        Runnable change = whenReleased;
-        if (change != null) {
-            whenReleased = null;
-            Guard.run(log, "A slot can't be changed after a script", change);
-        }
-    }
-
-    /** Makes a change as soon as the present script leaves, before any other script or request can use the slot. */
-    public void whenReleased(Runnable change) {
-        assert isLockedByMe() && slotReservation != null && whenReleased == null;
-        whenReleased = change;
-    }
-
-    /**
-     * Takes a slot that this node does not serve from the script that reads it, so that its contents may change. The
-     * next command of the script in this slot fails. So the script never sees two states.
-     */
-    public void displace() {
-        assert isLockedByMe() && !isServed();
-        SlotReservation reader = slotReservation;
-        if (reader != null) {
-            release(reader);
-            reader.releaseWaiting();
-        }
-    }
-
-    /** The script that keeps the slot; null if there is none. Without the lock, the result may be outdated. */
-    public @Nullable SlotReservation slotReservation() {
-        return slotReservation;
-    }
-
-    /** Whether a script keeps the slot, so that nobody else may access its contents. */
-    public boolean isOccupied() {
-        return slotReservation != null;
-    }
-
-    /**
-     * Whether this node serves the slot, and a script has perhaps changed some keys and not committed its effects yet.
-     */
-    public boolean isHalfDone() {
-        SlotReservation present = slotReservation;
-        return present != null && present.mayHaveChanges() && isServed();
     }
 
     // ---- metadata ----
@@ -387,6 +291,7 @@ public final class Slot {
      * Shows the number of keys to commands on all keys, which take no lock. This happens by itself when a request frees
      * the slot. Only a request that is answered sooner must call it.
      */
+    @Override
     public void publishSize() {
         assert isLockedByMe();
         if (unpublishedSizes != 0) {
@@ -416,10 +321,10 @@ public final class Slot {
     }
 
     /**
-     * The table of the entries, only for reading. It is another one after a {@link #swap}. Requires no lock. Without
-     * the lock, the table may be outdated, and the caller may only prefetch from it.
+     * The records of the entries. They are others after a {@link #swap} or a {@link #flush}. Without the lock, the
+     * result may be outdated, and the caller may only prefetch from it.
      */
-    HashTable<Entry> table() {
+    Records records() {
         return entries;
     }
 
@@ -435,18 +340,12 @@ public final class Slot {
 
     /** The same for the objects that a request uses. */
     int loadParts() {
-        return (lock.isLocked() ? 1 : 0)
-                + entries.size()
-                + (int) position.sequence()
-                + (listeners.hasTracked() ? 1 : 0);
+        return (isLocked() ? 1 : 0) + entries.size() + (int) position.sequence() + (listeners.hasTracked() ? 1 : 0);
     }
 
-    /**
-     * The entry that {@link #find} probably reads first; null if another thread uses the slot. Reads without the lock,
-     * so nothing may depend on the result.
-     */
-    @Nullable Entry glance(int hash) {
-        return lock.isLocked() ? null : entries.glance(hash);
+    /** See {@link HandleTable#glance}. Finds nothing while another thread uses the slot. */
+    long glance(int hash) {
+        return isLocked() ? Slabs.NONE : entries.table().glance(hash);
     }
 
     /**
@@ -461,10 +360,9 @@ public final class Slot {
     public Entry add(byte[] key, int hash, Object value) {
         assert isLockedByMe();
         announceMove(value);
-        Entry entry = new Entry(key, hash, StringValue.stored(value, memory.chunks()));
-        KeyCounts.OfDatabase counts = contents.tally.changing(entry.prefix()); // first, because it may need memory
-        entry.viewEpoch = viewEpoch;
-        entries.add(entry);
+        KeyCounts.OfDatabase counts = contents.tally.changing(StoredKey.databaseOf(key)); // it may need memory
+        Entry entry = entries.add(key, hash, StringValue.stored(value, memory.chunks()));
+        entry.viewEpoch(viewEpoch);
         countKeys(counts, 1);
         contents.keys.add(index);
         noteValue(entry, 0);
@@ -474,7 +372,7 @@ public final class Slot {
     /** Says how many keys an empty slot is about to get, so that its table need not grow step by step. */
     public void expect(long keys) {
         assert isLockedByMe();
-        entries.expect(keys);
+        entries.table().expect(keys);
     }
 
     /** Replaces the value and keeps the expiry. */
@@ -483,7 +381,7 @@ public final class Slot {
         Object old = entry.unpacked();
         announceMove(value);
         long before = Footprint.accounted(entry);
-        entry.value(StringValue.stored(value, memory.chunks()));
+        entries.setValue(entry, StringValue.stored(value, memory.chunks()));
         noteValue(entry, before);
         views.dropped(entry, old == value ? null : old);
         if (old != value) {
@@ -493,10 +391,13 @@ public final class Slot {
 
     /** Makes a packed string "raw", and fills it with zeros up to a length. Returns false if that can't be packed. */
     boolean resizeString(Entry entry, int newLength) {
-        if (newLength > Packing.MAX_BYTES) {
+        if (newLength > Packing.MAX_STRING_BYTES || !RecordLayout.fits(entry.keyEnd() - entry.keyStart(), newLength)) {
             return false;
         }
-        setValue(entry, StringValue.padded(entry.string(), newLength, memory.chunks()));
+        keepInViews(entry);
+        long before = Footprint.accounted(entry);
+        entries.resizeString(entry, newLength);
+        noteValue(entry, before);
         return true;
     }
 
@@ -519,7 +420,7 @@ public final class Slot {
         keepInViews(entry);
         if (entry.isPackedCollection()) {
             long before = Footprint.accounted(entry);
-            entry.unpack();
+            entries.unpack(entry);
             resized(entry, Footprint.account(entry) - before);
             packLater(entry);
         }
@@ -528,7 +429,7 @@ public final class Slot {
     private void keepInViews(Entry entry) {
         assert isLockedByMe();
         views.changing(entry);
-        entry.viewEpoch = viewEpoch;
+        entry.viewEpoch(viewEpoch);
     }
 
     /** Must be called after the value of an entry was changed in place. */
@@ -540,13 +441,36 @@ public final class Slot {
 
     /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
     private void noteValue(Entry entry, long bytesBefore) {
-        resized(entry, Footprint.account(entry) - bytesBefore);
+        long growth = Footprint.account(entry) - bytesBefore;
+        resized(entry, growth);
         if (expiry.noteParts(entry)) {
             contents.noteExpiry(this);
         }
         if (entry.mayPack()) {
             packLater(entry);
         }
+        if (growth > 0) {
+            memory.lazyFree().keepPace(growth);
+        }
+    }
+
+    /**
+     * Ends all entries, as the unlock does: packs the small collections that have changed, and frees the records of
+     * removed and replaced values. For those who make many changes under one hold of the lock.
+     */
+    public void reclaim() {
+        assert isLockedByMe();
+        if (unpacked != null) {
+            UnpackedEntries changed = unpacked;
+            unpacked = null;
+            changed.pack(this);
+        }
+        entries.reclaim();
+    }
+
+    /** Whether {@link #reclaim} would free a record. */
+    public boolean isWorthReclaiming() {
+        return entries.hasRetired();
     }
 
     private void packLater(Entry entry) {
@@ -595,7 +519,7 @@ public final class Slot {
 
     public void setVersion(Entry entry, long version) {
         keepInViews(entry);
-        entry.version = version;
+        entry.version(version);
     }
 
     /** Sets the expiry of the key: a Unix time in milliseconds, or {@link Entry#NO_EXPIRY}. */
@@ -610,7 +534,7 @@ public final class Slot {
             expiry.noteKey(entry, atMs);
             contents.noteExpiry(this);
         }
-        entry.expireAtMs = atMs;
+        entry.expireAtMs(atMs);
     }
 
     /**
@@ -619,29 +543,42 @@ public final class Slot {
      * @param version version of the write that deleted the key
      */
     public @Nullable Entry remove(byte[] key, long version) {
+        noteDeletion(key, version);
+        Entry entry = find(key);
+        if (entry != null) {
+            takeOut(entry);
+        }
+        return entry;
+    }
+
+    /** The same for an entry that is present. */
+    public void remove(Entry entry, long version) {
+        if (deletions.tombstones() != null) {
+            noteDeletion(entry.key(), version);
+        }
+        takeOut(entry);
+    }
+
+    private void noteDeletion(byte[] key, long version) {
         assert isLockedByMe();
         if (deletions.tombstones() != null) {
             deletions.addTombstone(key, version);
             listeners.touchedQuietly(key); // the tombstone is news even if the key was missing
         }
-        return entries.size() == 0 ? null : takeOut(key);
     }
 
-    /** Removes the entry, if present, without a tombstone. */
-    @Nullable Entry takeOut(byte[] key) {
+    /** Removes an entry that is present, without a tombstone. */
+    void takeOut(Entry removed) {
         assert isLockedByMe();
-        Entry removed = entries.remove(key, HashTable.hash(key));
-        if (removed != null) {
-            countKeys(contents.tally.changing(removed.prefix()), -1);
-            keepInViews(removed);
-            resized(removed, -Footprint.accounted(removed));
-            views.dropped(removed, removed.unpacked());
-            if (removed.hasExpiry()) {
-                countExpiring(removed, -1);
-            }
-            StringValue.release(removed.unpacked(), memory.chunks());
+        entries.remove(removed);
+        countKeys(contents.tally.changing(removed.prefix()), -1);
+        keepInViews(removed);
+        resized(removed, -Footprint.accounted(removed));
+        views.dropped(removed, removed.unpacked());
+        if (removed.hasExpiry()) {
+            countExpiring(removed, -1);
         }
-        return removed;
+        StringValue.release(removed.unpacked(), memory.chunks());
     }
 
     /**
@@ -663,6 +600,7 @@ public final class Slot {
      * waiting clients to be served.
      */
     public void swap(Slot other) {
+        assert index == other.index && memory == other.memory;
         swapViews(other);
         if (entries.size() == 0 && other.entries.size() == 0) {
             return;
@@ -672,7 +610,7 @@ public final class Slot {
         UnpackedEntries othersUnpacked = other.unpacked;
         other.unpacked = unpacked;
         unpacked = othersUnpacked;
-        HashTable<Entry> others = other.entries;
+        Records others = other.entries;
         other.entries = entries;
         entries = others;
         long growth = other.bytes - bytes;
@@ -724,10 +662,15 @@ public final class Slot {
     void removeAll() {
         listeners.clearing(key -> true);
         deletions.noteRemoved(this::snapshot);
+        reclaim();
+        ClearedEntries cleared = new ClearedEntries(entries, memory.lazyFree());
+        if (entries.size() > 0 || views.all().length > 0) {
+            entries = new Records(memory.slabs(), index);
+        }
         long clearedBytes = bytes;
         resized(-bytes);
-        views.clearing(this, clearedBytes);
-        entries.clear();
+        views.clearing(cleared, clearedBytes);
+        cleared.release();
         resizedExpiring(-expiringBytes);
         expiry.clear();
         recount();
@@ -759,6 +702,16 @@ public final class Slot {
 
     public void forEach(Consumer<Entry> visitor) {
         entries.forEach(visitor);
+    }
+
+    /** Visits one of several parts of about equal size. They cover all entries unless the slot changes in between. */
+    public void forEachInPart(int part, int parts, Consumer<Entry> visitor) {
+        entries.forEachInPart(part, parts, visitor);
+    }
+
+    /** Visits the entries with this {@link Entry#hash}. */
+    public void forEachWithHash(int hash, Consumer<Entry> visitor) {
+        entries.forEachWithHash(hash, visitor);
     }
 
     /** The entries in an array, so that the slot can change while they are visited. */

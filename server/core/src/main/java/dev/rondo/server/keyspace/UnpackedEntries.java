@@ -10,9 +10,9 @@ final class UnpackedEntries {
     private Entry[] entries = new Entry[1];
     private int count;
 
-    /** Adds an entry whose collection was added or changed. Skips the entry if the previous call added it. */
+    /** Adds an entry with a new or changed collection. Skips the entry if the previous call added it. */
     void add(Entry entry) {
-        if (count > 0 && entries[count - 1] == entry) {
+        if (count > 0 && entries[count - 1].isSameAs(entry)) {
             return;
         }
         if (count == entries.length) {
@@ -25,15 +25,13 @@ final class UnpackedEntries {
     void pack(Slot slot) {
         for (int i = 0; i < count; i++) {
             Entry entry = entries[i];
-            if (slot.table().contains(entry)) {
-                long before = Footprint.accounted(entry);
-                try {
-                    entry.pack();
-                } catch (OutOfMemoryError e) { // the change is committed, and the entry is valid as it is
-                    return;
-                }
-                slot.resized(entry, Footprint.accounted(entry) - before);
+            long before = Footprint.accounted(entry);
+            try {
+                slot.records().pack(entry);
+            } catch (OutOfMemoryError e) { // the change is committed, and the entry is valid as it is
+                return;
             }
+            slot.resized(entry, Footprint.accounted(entry) - before);
         }
     }
 }

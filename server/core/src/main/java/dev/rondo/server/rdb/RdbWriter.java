@@ -96,13 +96,13 @@ public final class RdbWriter {
 
     /**
      * Writes a key with a string value, as {@link #writeKey} does. The key is {@code bytes[keyFrom..keyTo)}, and the
-     * value is the rest of the array.
+     * value is {@code bytes[keyTo..valueTo)}.
      */
-    public int writeStringKey(byte[] bytes, int keyFrom, int keyTo, long expireAtMs) {
+    public int writeStringKey(byte[] bytes, int keyFrom, int keyTo, int valueTo, long expireAtMs) {
         writeExpiry(expireAtMs);
         writeByte(RdbReader.TYPE_STRING);
         writeString(bytes, keyFrom, keyTo);
-        writeString(bytes, keyTo, bytes.length);
+        writeString(bytes, keyTo, valueTo);
         return VERSION;
     }
 

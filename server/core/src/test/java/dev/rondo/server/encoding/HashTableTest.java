@@ -1,7 +1,6 @@
 package dev.rondo.server.encoding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -50,17 +49,6 @@ class HashTableTest {
 
     private static byte[] bytes(int key) {
         return Ascii.bytes("key:" + key);
-    }
-
-    @Test
-    void aTableThatExpectsItsNodesDoesNotGrow() {
-        table.expect(5000);
-        for (int key = 0; key < 5000; key++) {
-            add(key);
-            assertFalse(table.isResizing(), "after key " + key);
-        }
-        table.expect(Long.MAX_VALUE);
-        assertNotNull(find(4999), "a table with nodes ignores what it is told");
     }
 
     @Property(tries = 200)
@@ -201,17 +189,5 @@ class HashTableTest {
             rare += times < each * 3 / 4 ? 1 : 0;
         }
         assertTrue(rare < size / 10, rare + " come too seldom");
-    }
-
-    @Test
-    void aGlanceFindsTheNewestNodeWhileTheTableGrowsAndAfterItWasCleared() {
-        for (int round = 0; round < 2; round++) {
-            assertNull(table.glance(-1));
-            for (int key = 0; key < 1000; key++) {
-                Entry entry = add(key);
-                assertSame(entry, table.glance(entry.hash()));
-            }
-            table.clear();
-        }
     }
 }

@@ -97,7 +97,7 @@ class SlotTest {
 
     private void removeExpired(long nowMs, int maxVisited) {
         if (slot.expiry().mayHoldExpired(nowMs)) {
-            List<Entry> expired = slot.expiry().findExpired(slot.table(), nowMs, maxVisited);
+            List<Entry> expired = slot.expiry().findExpired(slot.records(), nowMs, maxVisited);
             expired.forEach(entry -> assertNotNull(slot.remove(entry.key(), 0)));
         }
     }
@@ -139,23 +139,6 @@ class SlotTest {
         slot.add(Ascii.bytes("present"), 1L);
         slot.clear();
         assertEquals(1, told[0]);
-    }
-
-    @Test
-    void aResizeEndsEvenIfNoKeyIsAddedOrRemoved() {
-        Slot other = new Slot(0, 7, new TrackingTable(), new MemoryUse(), new SlotIndexes());
-        other.lock();
-        for (int i = 0; i < 1025; i++) {
-            other.add(Ascii.decimal(i), 1L);
-        }
-        other.unlock();
-        assertTrue(other.table().isResizing());
-        for (int i = 0; i < 1025; i++) {
-            other.lock();
-            assertNotNull(other.find(Ascii.decimal(i)));
-            other.unlock();
-        }
-        assertFalse(other.table().isResizing());
     }
 
     @Test

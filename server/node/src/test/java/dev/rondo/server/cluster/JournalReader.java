@@ -27,6 +27,7 @@ public final class JournalReader implements Journal {
         for (int i = 0; i < effects.size(); i++) {
             becameUncertain |= !SimulatedCommands.run(copy, effects.version(i), effects.command(i));
         }
+        copy.reclaim(); // it is never unlocked
         if (becameUncertain) {
             becameUncertain(effects.slot());
         }

@@ -5,12 +5,12 @@ import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.ReplicaCondition;
 import dev.rondo.server.commit.ReplicaCondition.State;
-import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -227,7 +227,7 @@ public final class SimulatedCommands {
 
     /** Some values are so long that they are copied in pieces. */
     private static int length(Random random) {
-        return random.nextInt(16) == 0 ? Packing.MAX_BYTES + random.nextInt(300) : random.nextInt(60);
+        return random.nextInt(16) == 0 ? LargeValues.MAX_REPEATED_BYTES + random.nextInt(300) : random.nextInt(60);
     }
 
     private static String key(Random random) {

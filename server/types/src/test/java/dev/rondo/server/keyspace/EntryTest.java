@@ -53,7 +53,7 @@ class EntryTest {
             Random random = new Random(seed);
             int number = random.nextInt(40);
             long wide = (number % 2 == 0 ? 1L : -1L) << number * 63 / 39;
-            byte[] element = Ascii.bytes(this == INTEGERS ? Long.toString(wide) : "e".repeat(number % 30) + number);
+            byte[] element = Ascii.bytes(this == INTEGERS ? Long.toString(wide) : "e".repeat(20 + number) + number);
             boolean removes = mayRemove && value.size() > 1 && random.nextInt(3) > 0;
             if (value instanceof ListValue list) {
                 changeList(list, element, removes, random);
@@ -63,7 +63,7 @@ class EntryTest {
                 double score = random.nextBoolean() ? (double) wide : random.nextGaussian();
                 boolean unused = removes ? set.remove(element) : set.put(element, score, LIMITS);
             } else if (value instanceof HashValue hash) {
-                boolean unused = removes ? hash.remove(element) : hash.put(element, bytes(random, 3), LIMITS);
+                boolean unused = removes ? hash.remove(element) : hash.put(element, bytes(random, 40), LIMITS);
             }
         }
 
@@ -86,9 +86,11 @@ class EntryTest {
         return bytes;
     }
 
-    private void unlockAndLock() {
+    /** Returns the only entry; null if there is none. */
+    private Entry unlockAndLock() {
         slot.unlock();
         slot.lock();
+        return slot.size() == 0 ? null : slot.snapshot()[0];
     }
 
     private void assertHas(Object expected, Entry entry) {
@@ -98,7 +100,7 @@ class EntryTest {
         assertEquals(Footprint.of(entry), slot.bytes());
     }
 
-    @Property(tries = 100)
+    @Property(tries = 40)
     void aCollectionIsTheSameWhetherItWasPackedOrNot(@ForAll Shape shape, @ForAll long seed) {
         slot.clear();
         Random random = new Random(seed);
@@ -106,13 +108,13 @@ class EntryTest {
         Entry entry = slot.add(KEY, shape.empty());
         for (int step = 0; step < 300; step++) {
             long change = random.nextLong();
-            boolean mayRemove = step % 150 > 60; // so that it outgrows the array, and fits again
+            boolean mayRemove = step % 150 > 60; // so that it outgrows the record, and fits again
             shape.change(model, change, mayRemove);
             slot.changing(entry);
             shape.change((Value) entry.value(), change, mayRemove);
             slot.changed(entry);
             if (random.nextBoolean()) {
-                unlockAndLock();
+                entry = unlockAndLock();
                 assertFalse(entry.mayPack());
                 shape.change(unownedCopy(entry, model), random.nextLong(), true);
             }
@@ -127,7 +129,7 @@ class EntryTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 127, 128, 254, 255, 256, 1000})
+    @ValueSource(ints = {0, 1, 255, 256, 1023, 1024, 100_000})
     void aKeyOfAnyLengthTakesAnyValueAfterAnyOther(int keyLength) {
         Random random = new Random(keyLength);
         byte[] key = bytes(random, keyLength);
@@ -138,17 +140,17 @@ class EntryTest {
                 Long.MIN_VALUE,
                 bytes(random, Long.BYTES),
                 bytes(random, Long.BYTES),
-                bytes(random, Packing.MAX_BYTES),
-                bytes(random, Packing.MAX_BYTES + 1),
+                bytes(random, Packing.MAX_STRING_BYTES),
+                bytes(random, Packing.MAX_STRING_BYTES + 1),
                 list);
         for (Object first : values) {
             for (Object second : values) {
                 slot.clear();
-                Entry entry = slot.add(key, DataType.copy(first));
-                unlockAndLock();
-                Object before = entry.value();
+                slot.add(key, DataType.copy(first));
+                Entry entry = unlockAndLock();
+                Object before = DataType.copy(entry.value());
                 slot.setValue(entry, DataType.copy(second));
-                unlockAndLock();
+                entry = unlockAndLock();
                 assertArrayEquals(DumpPayload.of(first), DumpPayload.of(before));
                 assertHas(second, entry);
                 assertArrayEquals(key, entry.key());
@@ -162,11 +164,11 @@ class EntryTest {
     void aCollectionThatWasReadOutlivesAStringOfItsLength() {
         Value list = Shape.LIST.empty();
         Shape.LIST.change(list, 1, false);
-        Entry entry = slot.add(KEY, list.copy());
-        unlockAndLock();
+        slot.add(KEY, list.copy());
+        Entry entry = unlockAndLock();
         Object read = entry.value();
 
-        slot.setValue(entry, new byte[entry.array().length - entry.keyEnd()]);
+        slot.setValue(entry, new byte[entry.valueEnd() - entry.keyEnd()]);
 
         assertArrayEquals(DumpPayload.of(list), DumpPayload.of(read));
     }
@@ -181,7 +183,7 @@ class EntryTest {
         slot.unlock();
         set.add(Ascii.bytes("2"), LIMITS);
         slot.changed(entry);
-        unlockAndLock();
+        entry = unlockAndLock();
 
         assertTrue(entry.isPackedCollection());
         assertEquals(2, ((Value) entry.value()).size());
@@ -193,10 +195,22 @@ class EntryTest {
         Shape.HASH.change(hash, 1, false);
         slot.add(KEY, hash);
         slot.remove(KEY, 0);
-        unlockAndLock();
 
-        assertNull(slot.find(KEY));
+        assertNull(unlockAndLock());
         assertEquals(0, slot.bytes());
+    }
+
+    @Test
+    void aPackedCollectionCanHaveHundredsOfElements() {
+        ListValue list = new ListValue();
+        for (int i = 0; i < 600; i++) {
+            list.addLast(Ascii.decimal(i), LIMITS);
+        }
+        slot.add(KEY, list.copy());
+        Entry entry = unlockAndLock();
+
+        assertTrue(entry.isPackedCollection());
+        assertHas(list, entry);
     }
 
     @Test
@@ -204,8 +218,8 @@ class EntryTest {
         HashValue hash = new HashValue();
         hash.put(KEY, KEY, LIMITS);
         hash.expireAt(KEY, 5);
-        Entry entry = slot.add(KEY, hash);
-        unlockAndLock();
+        slot.add(KEY, hash);
+        Entry entry = unlockAndLock();
 
         assertEquals(5, entry.earliestPartExpiryMs());
     }

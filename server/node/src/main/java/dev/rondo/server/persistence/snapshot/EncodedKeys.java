@@ -124,7 +124,9 @@ final class EncodedKeys {
 
     /** Adds an entry with a {@linkplain Entry#isPackedString packed string}, and copies neither key nor value first. */
     void addPackedString(Entry entry) {
-        add(keys.writeStringKey(entry.array(), entry.nameStart(), entry.keyEnd(), entry.expireAtMs()), entry.version());
+        int ofKey = keys.writeStringKey(
+                entry.array(), entry.nameStart(), entry.keyEnd(), entry.valueEnd(), entry.expireAtMs());
+        add(ofKey, entry.version());
     }
 
     /** Adds a copy and releases it. Moves a long one to the file in parts. Returns its size in bytes. */

@@ -3,6 +3,7 @@ package dev.rondo.server.persistence.snapshot;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.ClearedEntries;
 import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
@@ -51,8 +52,7 @@ final class SlotSnapshot implements CopyOnWriteView {
     private @Nullable Map<Key, CountedCopy> shared; // the copies of large values that their keys still have
     private long clearedBytes;
     private long cursor; // of the scan that writes a large slot
-    private Entry @Nullable [] cleared; // the last entries of a slot that was emptied; null if it was not
-    private int next; // index in cleared
+    private ClearedEntries.@Nullable Pin cleared; // the last entries of a slot that was emptied; null if it was not
     private boolean hasDeferred; // whether the present part has passed a value to the copies
     private boolean isDetached; // the slot does not show this snapshot any more
 
@@ -124,9 +124,13 @@ final class SlotSnapshot implements CopyOnWriteView {
     }
 
     @Override
-    public void clearing(Entry[] all, long bytes) {
-        cleared = all;
-        clearedBytes = all.length == 0 ? 0 : Math.round((double) bytes * keysIn(home) / all.length); // its share
+    public void clearing(ClearedEntries all, long bytes) {
+        try {
+            cleared = all.pin();
+        } catch (OutOfMemoryError e) {
+            account.giveUp();
+        }
+        clearedBytes = all.size() == 0 ? 0 : Math.round((double) bytes * keysIn(home) / all.size()); // its share
         account.removed(clearedBytes);
         detach();
     }
@@ -189,11 +193,10 @@ final class SlotSnapshot implements CopyOnWriteView {
         Consumer<Entry> encoder = entry -> encode(entry, to);
         Slot slot = lock();
         try {
-            Entry[] all = cleared;
             boolean hasMore = !account.isGivenUp();
             hasDeferred = false;
             for (int i = 0; i < PART_STEPS && hasMore && to.size() < end && !hasDeferred; i++) {
-                hasMore = all == null ? scanNext(slot, encoder) : takeNext(all, encoder);
+                hasMore = scanNext(slot, encoder);
             }
             account.advanced(PART_BYTES);
             return hasMore;
@@ -202,22 +205,13 @@ final class SlotSnapshot implements CopyOnWriteView {
         }
     }
 
-    /** Visits the next bucket of the slot. Returns whether there are more. */
+    /** Visits the next bucket of the slot, or of its cleared entries. Returns whether there are more. */
     private boolean scanNext(Slot slot, Consumer<Entry> visitor) {
-        cursor = slot.scan(cursor, visitor);
-        if (cursor == 0) {
+        cursor = cleared == null ? slot.scan(cursor, visitor) : cleared.scan(cursor, visitor);
+        if (cursor == 0 && !isDetached) {
             detach();
         }
         return cursor != 0;
-    }
-
-    /** Visits the next entry of a slot that was emptied. Returns whether there was one. */
-    private boolean takeNext(Entry[] all, Consumer<Entry> visitor) {
-        if (next == all.length) {
-            return false;
-        }
-        visitor.accept(all[next++]);
-        return true;
     }
 
     private void encode(Entry entry, EncodedKeys to) {
@@ -241,7 +235,10 @@ final class SlotSnapshot implements CopyOnWriteView {
     void drop() {
         Slot slot = lock();
         try {
-            cleared = null;
+            if (cleared != null) {
+                cleared.close();
+                cleared = null;
+            }
             account.removed(-clearedBytes);
             clearedBytes = 0;
             if (!isDetached) {

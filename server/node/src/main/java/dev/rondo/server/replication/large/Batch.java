@@ -1,5 +1,6 @@
 package dev.rondo.server.replication.large;
 
+import dev.rondo.server.keyspace.ClearedEntries;
 import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
@@ -144,7 +145,7 @@ final class Batch implements CopyOnWriteView {
     }
 
     @Override
-    public void clearing(Entry[] all, long bytes) {
+    public void clearing(ClearedEntries all, long bytes) {
         attached.clear(); // nobody changes these values any more
     }
 

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method needs the slot's lock, and may be called on any thread.
  */
 public final class LargeValues {
+    /** During a batch, only a packed value of up to this length is sent with each command that uses it. */
+    public static final int MAX_REPEATED_BYTES = 500;
+
     private final Slot slot;
     private final PeerStream stream;
     private final PieceSender sender;
@@ -51,7 +54,7 @@ public final class LargeValues {
 
     /**
      * Decides about a key that a command has used. A large value is postponed. During a batch, every value that is not
-     * packed into its entry is postponed. Otherwise its state would wait in memory once for each command.
+     * short is postponed. Otherwise its state would wait in memory once for each command.
      *
      * @return false if the caller must send the state of the key now
      */
@@ -62,7 +65,9 @@ public final class LargeValues {
             usedByCommands.remove(key);
             return false;
         }
-        boolean isPostponed = batch == null ? sender.isLarge(entry) : entry.unpacked() != null;
+        boolean isPostponed = batch == null
+                ? sender.isLarge(entry)
+                : entry.unpacked() != null || entry.valueEnd() - entry.keyEnd() > MAX_REPEATED_BYTES;
         if (isPostponed) {
             foundByScan.remove(key);
             usedByCommands.add(key);

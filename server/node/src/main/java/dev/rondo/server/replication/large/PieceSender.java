@@ -36,6 +36,9 @@ public final class PieceSender {
 
     /** Whether the value of an entry in a locked slot is large, and can be divided. Any thread. */
     public boolean isLarge(Entry entry) {
+        if (entry.isPackedString()) {
+            return entry.valueEnd() - entry.keyEnd() > largeBytes;
+        }
         Object value = entry.unpacked();
         if (value instanceof Value collection) {
             return collection.accountedBytes() > largeBytes && collection.pieces() > 1;

@@ -34,10 +34,10 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
     public static void write(RecordWriter record, Entry entry) {
         byte[] array = entry.array();
         int keyEnd = entry.keyEnd();
-        record.put(PRESENT).bytes(array, Entry.KEY_START, keyEnd - Entry.KEY_START);
+        record.put(PRESENT).bytes(array, entry.keyStart(), keyEnd - entry.keyStart());
         record.number(entry.version()).number(entry.expireAtMs() + 1);
         if (entry.isPackedString()) {
-            record.string(array, keyEnd, array.length - keyEnd);
+            record.string(array, keyEnd, entry.valueEnd() - keyEnd);
         } else {
             record.value(entry.value());
         }

@@ -11,10 +11,10 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulationTrace;
-import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.fullsync.SyncStats;
+import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.List;
@@ -245,10 +245,10 @@ class WritesDuringFullSyncTest {
     /** The state of the third key would wait in memory once for each transaction. */
     @Test
     void transactionsOnAValueThatIsAlmostLargeDoNotStopTheCopy() {
-        assertTrue(primary.largeValueBytes > Packing.MAX_BYTES + 100, "this depends on the seed");
+        assertTrue(primary.largeValueBytes > LargeValues.MAX_REPEATED_BYTES + 100, "this depends on the seed");
         write("SET a " + LARGE);
         write("SET b " + LARGE);
-        write("SET almost " + "x".repeat(Packing.MAX_BYTES + 1));
+        write("SET almost " + "x".repeat(LargeValues.MAX_REPEATED_BYTES + 1));
         beginFullSync();
         stepUntilSent(2000);
         for (int i = 0; i < 10; i++) {

@@ -86,11 +86,10 @@ class SlotSnapshotTest {
     }
 
     @Test
-    void shortStringsAreWrittenWithoutGarbage() throws IOException {
-        add(0, KEYS, 100);
+    void shortStringsAreWrittenWithoutACopy() throws IOException {
+        add(0, KEYS, 1000);
         new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {}); // loads classes
         SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
-        remove(0, 1); // so the snapshot must look up each key
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (FileChannel channel =
                 FileChannel.open(folder.resolve("file"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -100,7 +99,7 @@ class SlotSnapshotTest {
             long before = threads.getCurrentThreadAllocatedBytes();
             snapshot.write(encoded, () -> {});
             long each = (threads.getCurrentThreadAllocatedBytes() - before) / KEYS;
-            assertTrue(each < 8, each + " bytes for each key");
+            assertTrue(each < 128, each + " bytes for each key"); // its entry is a new object
         }
     }
 
@@ -114,7 +113,7 @@ class SlotSnapshotTest {
         RdbWriter inPlace = new RdbWriter();
         assertEquals(
                 expected.writeKey(bytes, 77, bytes),
-                inPlace.writeStringKey(entry.array(), Entry.KEY_START, entry.keyEnd(), 77));
+                inPlace.writeStringKey(entry.array(), entry.keyStart(), entry.keyEnd(), entry.valueEnd(), 77));
         assertArrayEquals(expected.toByteArray(), inPlace.toByteArray());
     }
 
@@ -198,6 +197,16 @@ class SlotSnapshotTest {
         assertEquals(expected, keptBytes());
         snapshot.write(encoded, () -> {});
         assertEquals(0, keptBytes());
+    }
+
+    @Test
+    void theRecordsOfAnEmptiedSlotAreFreedWhenItsSnapshotIsDropped() {
+        add(0, 10, 1);
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        slot.clear();
+        assertEquals(0, slot.memory().lazyFree().pendingKeys());
+        snapshot.drop();
+        assertEquals(10, slot.memory().lazyFree().pendingKeys());
     }
 
     @Test

@@ -50,8 +50,8 @@ final class KeyStateTest {
 
     @Test
     void aStringOfAnyLengthArrivesAsItWasAndNeedsItsRecordNoLonger() {
-        for (int length = 0; length <= Packing.MAX_BYTES + 1; length++) {
-            for (String prefix : new String[] {"short", "long".repeat(100)}) {
+        for (int length = 0; length <= 20_000; length += length < 500 ? 1 : 97) {
+            for (String prefix : new String[] {"short", "long".repeat(300)}) {
                 Entry entry = source.add(Ascii.bytes(prefix + length), StringValue.of(Ascii.bytes("1".repeat(length))));
                 source.setVersion(entry, length + 1);
                 source.setExpiry(entry, 1000L + length);
@@ -79,7 +79,7 @@ final class KeyStateTest {
             list.addLast(member, Limits.DEFAULT);
             halves.put(member, 0.5, Limits.DEFAULT);
             for (Value value : List.of(hash, set, sorted, halves, list)) {
-                for (String prefix : new String[] {"short", "long".repeat(100)}) {
+                for (String prefix : new String[] {"short", "long".repeat(300)}) {
                     Entry entry = source.add(Ascii.bytes(prefix + source.size()), value.copy());
                     assertArrives(entry);
                     assertArrives(entry); // replaces the first value
@@ -94,7 +94,7 @@ final class KeyStateTest {
             for (Value value : collectionsOf(size)) {
                 Entry entry = source.add(Ascii.bytes("key" + source.size()), value);
                 byte[] unpacked = recordOf(entry);
-                packEntries();
+                entry = packed(entry);
                 assertArrayEquals(unpacked, recordOf(entry));
                 assertArrives(entry);
             }
@@ -104,11 +104,11 @@ final class KeyStateTest {
     @Test
     void aPackedSortedSetWithTheLongestScoresArrives() {
         SortedSetValue sorted = new SortedSetValue();
-        for (int i = 0; i < Packing.MAX_BYTES / 11; i++) {
+        for (int i = 0; i < Math.min(Limits.DEFAULT.zsetEntries(), Packing.MAX_COLLECTION_BYTES / 11); i++) {
             sorted.put(new byte[] {(byte) i}, -1.2345678901234568e-300, Limits.DEFAULT);
         }
         Entry entry = source.add(Ascii.bytes("key"), sorted);
-        packEntries();
+        entry = packed(entry);
 
         assertEquals(SortedSetType.ZSET, entry.packing().type());
         assertArrives(entry);
@@ -130,9 +130,11 @@ final class KeyStateTest {
     }
 
     /** A slot packs its new entries when it is unlocked. */
-    private void packEntries() {
+    private Entry packed(Entry entry) {
+        byte[] key = entry.key();
         unlock();
         lock();
+        return source.find(key);
     }
 
     private static byte[] recordOf(Entry entry) {

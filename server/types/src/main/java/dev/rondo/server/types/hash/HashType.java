@@ -19,7 +19,7 @@ public enum HashType implements TypeDefinition<HashValue> {
 
     private static final HashCodec CODEC = new HashCodec();
     private static final Packing LISTPACK = Packing.ofCollection(
-            HASH, HashValue::packable, (array, at) -> new HashValue(Listpack.borrowing(array, at)));
+            HASH, HashValue::packable, (array, from, to) -> new HashValue(Listpack.unpack(array, from, to)));
 
     @Override
     public String redisName() {

@@ -14,8 +14,8 @@ public enum ListType implements TypeDefinition<ListValue> {
     LIST;
 
     private static final ListCodec CODEC = new ListCodec();
-    private static final Packing LISTPACK =
-            Packing.ofCollection(LIST, ListValue::packable, (array, at) -> ListValue.of(Listpack.borrowing(array, at)));
+    private static final Packing LISTPACK = Packing.ofCollection(
+            LIST, ListValue::packable, (array, from, to) -> ListValue.of(Listpack.unpack(array, from, to)));
 
     @Override
     public String redisName() {

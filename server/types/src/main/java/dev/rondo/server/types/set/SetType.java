@@ -16,10 +16,10 @@ public enum SetType implements TypeDefinition<SetValue> {
     SET;
 
     private static final SetCodec CODEC = new SetCodec();
-    private static final Packing LISTPACK =
-            Packing.ofCollection(SET, SetValue::pack, (array, at) -> new SetValue(Listpack.borrowing(array, at)));
-    private static final Packing INTSET =
-            Packing.ofCollection(SET, SetValue::integers, (array, at) -> new SetValue(IntSet.borrowing(array, at)));
+    private static final Packing LISTPACK = Packing.ofCollection(
+            SET, SetValue::pack, (array, from, to) -> new SetValue(Listpack.unpack(array, from, to)));
+    private static final Packing INTSET = Packing.ofCollection(
+            SET, SetValue::integers, (array, from, to) -> new SetValue(IntSet.unpack(array, from, to)));
 
     @Override
     public String redisName() {

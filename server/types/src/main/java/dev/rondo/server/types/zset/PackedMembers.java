@@ -38,10 +38,8 @@ final class PackedMembers implements MemberStore, Packable {
             MethodHandles.byteArrayViewVarHandle(double[].class, ByteOrder.LITTLE_ENDIAN);
 
     private byte[] bytes;
-    private int begin; // offset of the first member
     private int end;
     private int count;
-    private boolean isBorrowed; // the array must be copied before a change
 
     PackedMembers() {
         this(new byte[FIRST_BYTES], 0, 0);
@@ -53,12 +51,10 @@ final class PackedMembers implements MemberStore, Packable {
         this.count = count;
     }
 
-    /** What {@link #pack} has written to the end of an array. The result never changes this array. */
-    static PackedMembers borrowing(byte[] source, int at) {
-        PackedMembers members = new PackedMembers(source, source.length, source[at] & 0xff);
-        members.begin = at + 1;
-        members.isBorrowed = true;
-        return members;
+    /** A copy of what {@link #pack} has written to {@code source[from..to)}. */
+    static PackedMembers unpack(byte[] source, int from, int to) {
+        int start = from + COUNT_BYTES;
+        return new PackedMembers(Packable.copyOut(source, start, to), to - start, Packable.readCount(source, from));
     }
 
     /** Whether there is room for this member. */
@@ -115,7 +111,7 @@ final class PackedMembers implements MemberStore, Packable {
 
     /** The offset of the entry at a rank. For the rank after the last, this is the end of all entries. */
     private int seek(int rank) {
-        int at = begin;
+        int at = 0;
         for (int i = 0; i < rank; i++) {
             at = memberEnd(at);
         }
@@ -123,7 +119,7 @@ final class PackedMembers implements MemberStore, Packable {
     }
 
     private int find(byte[] member) {
-        for (int at = begin; at < end; ) {
+        for (int at = 0; at < end; ) {
             int memberEnd = memberEnd(at);
             int start = memberStart(at);
             if (memberEnd - start == member.length && ListpackElement.matchesAt(member, bytes, start)) {
@@ -147,7 +143,7 @@ final class PackedMembers implements MemberStore, Packable {
             return -1;
         }
         int rank = 0;
-        for (int at = begin; at < found; at = memberEnd(at)) {
+        for (int at = 0; at < found; at = memberEnd(at)) {
             rank++;
         }
         return rank;
@@ -156,7 +152,7 @@ final class PackedMembers implements MemberStore, Packable {
     @Override
     public int countBefore(Bound bound) {
         int rank = 0;
-        for (int at = begin; at < end; rank++) {
+        for (int at = 0; at < end; rank++) {
             int memberEnd = memberEnd(at);
             if (!bound.isBefore(scoreAt(at), bytes, memberStart(at), memberEnd)) {
                 break;
@@ -182,7 +178,7 @@ final class PackedMembers implements MemberStore, Packable {
     private void downwards(int from, SortedSetValue.Visitor visitor) {
         int[] offsets = new int[from + 1];
         for (int i = 0; i <= from; i++) {
-            offsets[i] = i == 0 ? begin : memberEnd(offsets[i - 1]);
+            offsets[i] = i == 0 ? 0 : memberEnd(offsets[i - 1]);
         }
         for (int i = from; i >= 0; i--) {
             if (!visitor.visit(memberAt(offsets[i]), scoreAt(offsets[i]))) {
@@ -278,13 +274,12 @@ final class PackedMembers implements MemberStore, Packable {
     private void shift(int from, int to, int length) {
         int newEnd = end + length - (to - from);
         byte[] target = bytes;
-        if (isBorrowed || newEnd > bytes.length || newEnd < bytes.length / 4 && bytes.length > 2 * FIRST_BYTES) {
+        if (newEnd > bytes.length || newEnd < bytes.length / 4 && bytes.length > 2 * FIRST_BYTES) {
             target = new byte[newEnd + newEnd / 8 + 8 & ~7];
             System.arraycopy(bytes, 0, target, 0, from);
         }
         System.arraycopy(bytes, to, target, from + length, end - to);
         bytes = target;
-        isBorrowed = false;
         end = newEnd;
     }
 
@@ -301,12 +296,11 @@ final class PackedMembers implements MemberStore, Packable {
 
     /**
      * Replaces all members by some valid elements of a listpack, which begin at {@code from}. Returns false if they are
-     * not a sorted set; then the members are undefined. The array must not be borrowed.
+     * not a sorted set; then the members are undefined.
      */
     private boolean replaceBy(byte[] source, int from, int elements) {
-        assert !isBorrowed;
         byte[] target = bytes; // avoids the garbage collector's read barrier in the loop
-        int size = begin;
+        int size = 0;
         int lastStart = NONE;
         double lastScore = 0;
         for (int at = from, left = elements; left > 1; left -= 2) {
@@ -349,9 +343,9 @@ final class PackedMembers implements MemberStore, Packable {
 
     /** See {@link SortedSetValue#pack}. */
     Listpack toListpack() {
-        byte[] target = new byte[end - begin + count + MAX_PAIR_OVERHEAD_BYTES];
+        byte[] target = new byte[end + count + MAX_PAIR_OVERHEAD_BYTES];
         int size = 0;
-        for (int at = begin; at < end; ) {
+        for (int at = 0; at < end; ) {
             int next = memberEnd(at);
             target = withRoom(target, Math.addExact(size, next - at + MAX_PAIR_OVERHEAD_BYTES));
             size = writePair(bytes, at, next, target, size);
@@ -377,22 +371,22 @@ final class PackedMembers implements MemberStore, Packable {
 
     @Override
     public PackedMembers copy() {
-        return new PackedMembers(Arrays.copyOfRange(bytes, begin, end), end - begin, count);
+        return new PackedMembers(Arrays.copyOf(bytes, end), end, count);
     }
 
     @Override
     public int packedBytes() {
-        return 1 + end - begin;
+        return COUNT_BYTES + end;
     }
 
     @Override
     public void pack(byte[] target, int at) {
-        target[at] = (byte) count;
-        System.arraycopy(bytes, begin, target, at + 1, end - begin);
+        Packable.writeCount(target, at, count);
+        System.arraycopy(bytes, 0, target, at + COUNT_BYTES, end);
     }
 
     @Override
     public long footprintBytes() {
-        return ObjectSize.of(ObjectSize.REFERENCE + 3 * 4 + 1) + ObjectSize.ofArray(bytes.length);
+        return ObjectSize.of(ObjectSize.REFERENCE + 2 * 4) + ObjectSize.ofArray(bytes.length);
     }
 }

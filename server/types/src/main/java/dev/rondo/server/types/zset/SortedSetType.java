@@ -15,7 +15,9 @@ public enum SortedSetType implements TypeDefinition<SortedSetValue> {
 
     private static final SortedSetCodec CODEC = new SortedSetCodec();
     private static final Packing MEMBERS = Packing.ofCollection(
-            ZSET, SortedSetValue::packable, (array, at) -> new SortedSetValue(PackedMembers.borrowing(array, at)));
+            ZSET,
+            SortedSetValue::packable,
+            (array, from, to) -> new SortedSetValue(PackedMembers.unpack(array, from, to)));
 
     @Override
     public String redisName() {

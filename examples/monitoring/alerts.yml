@@ -96,13 +96,13 @@ groups:
           summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its memory limit"
       - alert: RondoHeapNearlyFull
         # The least of ten minutes is what remains after garbage collections.
-        expr: min_over_time(jvm_memory_used_bytes{area="heap"}[10m]) / jvm_memory_max_bytes{area="heap"} > 0.75
+        expr: min_over_time(jvm_memory_used_bytes{area="heap"}[10m]) / jvm_memory_max_bytes{area="heap"} > 0.85
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "The heap of {{ $labels.instance }} is {{ $value | humanizePercentage }} full"
-          description: "At 85 % the node refuses writes that need memory. Give the JVM a larger heap (-Xmx)."
+          description: "The node may pause, or refuse writes that need memory. Give the node more memory."
       - alert: RondoClientsRejected
         expr: increase(rondo_connections_rejected_total[5m]) > 0
         labels:
@@ -127,7 +127,7 @@ groups:
           severity: warning
         annotations:
           summary: "Garbage collections stop {{ $labels.instance }} for {{ $value | humanizePercentage }} of the time"
-          description: "Give the JVM a larger heap, or use the collector that ./rondo chooses."
+          description: "Give the node more memory, or use the collector that ./rondo chooses."
       - alert: RondoBackupTooOld
         expr: min by (job) (rondo_backup_age_seconds) > 1.5 * max by (job) (rondo_backup_interval_seconds > 0)
         for: 30m

@@ -59,9 +59,9 @@ spec:
           command:
             - /bin/sh
             - -c
-            # The flags are not in "env", so that tools in the container don't take such a heap too.
+            # The flags are not in "env", so that tools in the container don't get them too.
             - >-
-              export RONDO_JAVA_OPTS="-XX:MaxRAMPercentage={{ int .Values.heapPercent }} {{ .Values.javaOptions }}";
+              export RONDO_JAVA_OPTS="{{ .Values.javaOptions }}";
               exec /opt/rondo/rondo server /etc/rondo/rondo.conf --bind "$POD_IP" 127.0.0.1 --zone "${ZONE:-$MACHINE}"
               {{- if not .Values.persistence.enabled }} --node-name "$POD_NAME"{{ end }}
           env:

@@ -81,7 +81,7 @@ class ConfigIT {
                 hz|10
                 maxmemory|1.5gb
                 maxmemory|10%
-                maxmemory|1gb
+                maxmemory|100mb
                 maxmemory|
                 maxmemory-clients|x
                 client-output-buffer-limit|normal 0 0

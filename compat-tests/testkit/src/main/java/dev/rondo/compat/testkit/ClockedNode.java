@@ -42,6 +42,7 @@ public final class ClockedNode {
         looking.scheduleWithFixedDelay(clocked::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
         Clock wrong = () -> System.currentTimeMillis() + clocked.offsetMs;
         NodeLifecycle server = NodeLifecycle.start(config, TestHooks.NONE.withClock(wrong));
+        server.ownJvm(() -> Runtime.getRuntime().halt(1));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));
         System.exit(server.awaitStop());
     }

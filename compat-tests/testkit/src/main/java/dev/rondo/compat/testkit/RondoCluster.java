@@ -199,6 +199,14 @@ public final class RondoCluster implements AutoCloseable {
                 .start(size);
     }
 
+    /** Like {@link #startOf}, with gateways, and with a command line for each node. */
+    public static RondoCluster startWithGatewaysOf(List<List<String>> commandLines, String... directives) {
+        Iterator<List<String>> next = commandLines.iterator();
+        Launch launch = (port, others, all) ->
+                RondoNodes.prepare(next.next(), port, others, all).launch();
+        return startWithSecondPorts(launch, "--gateway-port", commandLines.size(), directives);
+    }
+
     private RondoCluster start(int size) {
         List<Integer> ports = List.copyOf(FreePorts.take(size));
         for (int port : ports) {

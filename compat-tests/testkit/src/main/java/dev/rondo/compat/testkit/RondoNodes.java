@@ -53,6 +53,15 @@ public final class RondoNodes {
                 .awaitPong();
     }
 
+    /** Like {@link #plain}, with this start of the command line. */
+    public static ServerProcess plainOf(List<String> commandLine, String... directives) {
+        List<String> plain = new ArrayList<>(commandLine);
+        plain.addAll(List.of("--cluster-enabled", "no", "--save", ""));
+        return prepare(plain, FreePorts.takeOne(), List.of(), directives)
+                .launch()
+                .awaitPong();
+    }
+
     /** Starts a cluster of one with the launcher and a heap of this size, such as "64m". */
     public static ServerProcess asUsersDoWithHeap(String heap) {
         return launch(commandLineAsUsersDo(heap), FreePorts.takeOne(), List.of())
@@ -243,7 +252,8 @@ public final class RondoNodes {
         return command;
     }
 
-    private static String launcher() {
+    /** The path of the launcher. Its class archive is ready. */
+    public static String launcher() {
         StartArchive.ensureExists();
         return RepositoryRoot.find().resolve("rondo").toString();
     }

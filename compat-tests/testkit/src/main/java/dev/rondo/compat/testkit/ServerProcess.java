@@ -167,11 +167,20 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Resident memory of the process, as the kernel counts it. */
     public long residentBytes() {
+        return statusBytes("VmRSS:");
+    }
+
+    /** The most that {@link #residentBytes} has been. */
+    public long peakResidentBytes() {
+        return statusBytes("VmHWM:");
+    }
+
+    private long statusBytes(String field) {
         if (jvm != null && jvm.hasRunEarlierNode()) {
             throw new IllegalStateException("the memory of " + this + " depends on earlier nodes in its JVM");
         }
         try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid() + "/status"))) {
-            String line = lines.filter(l -> l.startsWith("VmRSS:")).findFirst().orElseThrow();
+            String line = lines.filter(l -> l.startsWith(field)).findFirst().orElseThrow();
             return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
         } catch (IOException e) {
             throw new UncheckedIOException(e);

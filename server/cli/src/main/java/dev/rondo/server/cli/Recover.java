@@ -67,7 +67,7 @@ final class Recover {
         } catch (IOException e) {
             err.println("rondo: " + e.getMessage());
         } catch (OutOfMemoryError e) {
-            err.println("rondo: the heap is too small for these folders; raise it with RONDO_JAVA_OPTS=-Xmx...");
+            err.println("rondo: the heap is too small for these folders; run this where there is more memory");
         }
         return 1;
     }

@@ -11,7 +11,8 @@ public final class TombstoneBudget {
     /** Bytes of a tombstone besides its key. */
     private static final int OVERHEAD_BYTES = 48;
 
-    private static final long MAX_BYTES = 64L * 1024 * 1024;
+    private static final long MAX_BYTES =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 6);
     private static final int STEPS = 1024;
 
     private final long maxBytes;

@@ -14,7 +14,9 @@ import dev.rondo.server.bootstrap.directives.ConfiguredTls;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.bootstrap.process.GcPacing;
 import dev.rondo.server.bootstrap.process.HeapMeter;
+import dev.rondo.server.bootstrap.process.HeapTrimmer;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.bootstrap.state.ClusterState;
@@ -69,13 +71,13 @@ import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.metrics.node.NodeInfo;
 import dev.rondo.server.metrics.node.NodeMetrics;
-import dev.rondo.server.net.IdleDetector;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.ListenerSettings;
 import dev.rondo.server.net.NetworkStats;
@@ -176,7 +178,6 @@ final class NodeAssembly {
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
         if (config.form().hasPeers()) {
-            heap.avoidLongPauses();
             heap.tick(); // the first report and the first syncs need the limit
         }
         this.replayer = new Replayer(databases, () -> node().commands(), stats);
@@ -325,7 +326,10 @@ final class NodeAssembly {
 
     /** See {@link NodeLifecycle#ownJvm}. */
     void ownJvm() {
-        heap.steerHeap(newIdleDetector());
+        MemoryUse memory = node().databases().memory();
+        GcPacing.ofJvm(memory).ifPresent(pacing -> housekeeping.every(PeriodicTasks.TICK_MS, pacing::tick));
+        HeapTrimmer.ofJvm(memory)
+                .ifPresent(trimmer -> housekeeping.every(PeriodicTasks.TICK_MS, () -> trimmer.tick(System.nanoTime())));
     }
 
     private NodeParts nodeParts(Info info, NetworkStats network, ConfiguredTls tls) {
@@ -442,11 +446,6 @@ final class NodeAssembly {
         public @Nullable ClientTls tls() throws IOException {
             return ConfiguredTls.readForReplication(config);
         }
-    }
-
-    private IdleDetector newIdleDetector() {
-        return new IdleDetector(
-                () -> node().network().reads.sum() + stats.sum(shard -> shard.processed), System::nanoTime);
     }
 
     /** A part can fail on a thread of its own while the constructor still runs. The stop then waits for all parts. */

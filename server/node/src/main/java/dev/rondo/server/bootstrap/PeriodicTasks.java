@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The work that a node repeats at regular times. All of it runs on the thread of {@link Housekeeping}. */
 final class PeriodicTasks {
-    private static final int TICK_MS = 100;
+    static final int TICK_MS = 100;
     private static final int IDLE_CHECK_MS = 1000;
     private static final int DISK_CHECK_MS = 5000;
     /** Maximum duration of one round of background eviction. */

@@ -7,6 +7,7 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SavePoints;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.jvm.Sizing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,7 @@ final class StartChecks {
     static void run(Config config) throws StartException {
         try {
             config.secrets().load();
+            checkMemory(config);
         } catch (ConfigException e) {
             throw new StartException(e);
         }
@@ -44,6 +46,27 @@ final class StartChecks {
                     "--sentinel-port: only a replicated server has it; use --cluster-enabled no and --join");
         }
         checkFolder(config);
+    }
+
+    /** A replicated server takes the group's maxmemory even if it does not fit. That must not block other changes. */
+    private static void checkMemory(Config config) throws ConfigException {
+        checkFits(config.get(Config.MAX_MEMORY));
+        config.checkChanges(next -> {
+            if (!next.get(Config.MAX_MEMORY).equals(config.get(Config.MAX_MEMORY))) {
+                checkFits(next.get(Config.MAX_MEMORY));
+            }
+        });
+    }
+
+    private static void checkFits(long maxBytes) throws ConfigException {
+        long heapBytes = Runtime.getRuntime().maxMemory();
+        long mostBytes = Sizing.dataIn(heapBytes);
+        if (maxBytes > mostBytes) {
+            throw new ConfigException("maxmemory does not fit: this node has room for " + (mostBytes >> 20)
+                    + "mb; for " + (maxBytes >> 20) + "mb, start it with " + (Sizing.memoryFor(maxBytes) >> 20)
+                    + " MB of memory (its heap has " + (heapBytes >> 20) + " MB, and would need "
+                    + ((Sizing.heapFor(maxBytes) >> 20) + 1) + " MB)");
+        }
     }
 
     /** A cluster node has no save points: a snapshot of one node alone would be of little use. */

@@ -254,7 +254,7 @@ public final class Storage {
         } catch (OutOfMemoryError e) {
             long megabytes = Runtime.getRuntime().maxMemory() >> 20;
             throw new StartException(
-                    "the data does not fit into the " + megabytes + " MB of the JVM; allow more with -Xmx", e);
+                    "the data does not fit into the " + megabytes + " MB of the JVM; give the node more memory", e);
         }
     }
 

@@ -88,8 +88,8 @@ class FullHeapIT {
         assertRefused(() -> client.setrange("k", HEAP_MB << 20, "x"));
         assertRefused(() -> client.setbit("k", (HEAP_MB << 20) * 8L, true));
         long bits = (HEAP_MB << 20) * 8L;
-        client.setbit("k", bits / 4, true);
-        client.setbit("k2", bits / 4, true);
+        client.setbit("k", bits / 5, true);
+        client.setbit("k2", bits / 5, true);
         assertRefused(() -> client.setbit("k", bits / 2, true));
         assertRefused(() -> client.setrange("other", bits / 8 / 2, "x"));
         client.setbit("k", 0, true);

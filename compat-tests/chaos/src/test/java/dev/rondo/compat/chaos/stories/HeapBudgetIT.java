@@ -171,7 +171,7 @@ class HeapBudgetIT {
     void aScriptGetsOnlyTheMemoryThatTheDataLeaves() {
         try (ServerProcess full = RondoNodes.plainWithHeap("128m");
                 RespConnection writer = full.connect(TIMEOUT_MS)) {
-            for (int i = 0; i < 1150; i++) {
+            for (int i = 0; i < 1020; i++) {
                 assertEquals(Reply.status("OK"), writer.command("SET", "k" + i, VALUE));
             }
             String hoard = "local t = {} for i = 1, 500 do t[i] = ARGV[1] .. i end return #t";

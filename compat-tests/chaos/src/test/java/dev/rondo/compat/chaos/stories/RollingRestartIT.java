@@ -47,7 +47,7 @@ class RollingRestartIT {
         if (mode.equals("raft")) {
             commandLine.add(1, "-Drondo.election-ticks=60"); // leaders stay although a busy machine holds them up
         }
-        try (ChaosCluster cluster = newCluster(commandLine, mode, replicas)) {
+        try (ChaosCluster cluster = newCluster(commandLine, "200mb", mode, replicas)) {
             restartUnderLoad(cluster, replicas, 50, 1);
         }
     }
@@ -57,14 +57,14 @@ class RollingRestartIT {
     @ParameterizedTest
     @CsvSource({"async, 1", "replica, 2", "raft, 2"})
     void threeNodesWith300MegabytesEachRestartOneAfterTheOther(String mode, int replicas) {
-        try (ChaosCluster cluster = newCluster(RondoNodes.commandLineAsUsersDo("1500m"), mode, replicas)) {
+        try (ChaosCluster cluster = newCluster(RondoNodes.commandLineAsUsersDo("1500m"), "400mb", mode, replicas)) {
             restartUnderLoad(cluster, replicas, 1, NODES);
         }
     }
 
-    private ChaosCluster newCluster(List<String> commandLine, String mode, int replicas) {
+    private ChaosCluster newCluster(List<String> commandLine, String maxmemory, String mode, int replicas) {
         String directives = "--commit-mode " + mode + " --replicas " + replicas
-                + " --commit-timeout 30000 --maxmemory 400mb --maxmemory-policy allkeys-lru"
+                + " --commit-timeout 30000 --maxmemory " + maxmemory + " --maxmemory-policy allkeys-lru"
                 + (mode.equals("raft") ? "" : " --appendonly yes");
         return new ChaosCluster(
                 new Loopback(NODES),

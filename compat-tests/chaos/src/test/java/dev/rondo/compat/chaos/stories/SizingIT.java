@@ -8,6 +8,7 @@ import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.jvm.Sizing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,18 +50,20 @@ class SizingIT {
         }
     }
 
-    private static long numberAfter(String label, String text) {
+    static long numberAfter(String label, String text) {
         return Long.parseLong(text.split(label)[1].split("\\D")[0]);
     }
 
     @Test
     void aClusterThatIsSizedByTheManualKeepsAllReplicasWithoutOneNode(@TempDir Path folder) throws IOException {
         ManualPage page = new ManualPage("operating/sizing.md", folder);
-        assertEquals("maxmemory 12342mb, heap 18577m", page.run("Calculate").strip());
+        assertEquals("maxmemory 12342mb, memory 17827 MB", page.run("Calculate").strip());
+        assertEquals(17827, Sizing.memoryFor(12342L << 20) >> 20);
         String sizes = page.replacing("10000000", 16_000).run("Calculate");
         long maxBytes = numberAfter("maxmemory ", sizes) << 20;
         try (RondoCluster cluster = start(
-                numberAfter("heap ", sizes) + "m", "--commit-mode replica --away-timeout 0 --maxmemory " + maxBytes)) {
+                (Sizing.heapIn(numberAfter(", memory ", sizes) << 20) >> 20) + "m",
+                "--commit-mode replica --away-timeout 0 --maxmemory " + maxBytes)) {
             write(cluster, 0, 16_000, 1000);
             cluster.kill(cluster.node(2));
             cluster.awaitOk();

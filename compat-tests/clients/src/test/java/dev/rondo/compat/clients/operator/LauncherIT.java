@@ -91,6 +91,13 @@ class LauncherIT {
         assertTrue(result.output().contains("--cluster-enabled"), result.output());
     }
 
+    @Test
+    void aMaxmemoryThatDoesNotFitIsRefusedWithTheFigureThatWould() throws Exception {
+        Result result = rondo(Map.of("RONDO_JAVA_OPTS", "-Xmx768m"), "server", "--maxmemory", "1248mb");
+        assertEquals(1, result.exitCode());
+        assertTrue(result.output().contains("room for 528mb; for 1248mb, start it with 2048 MB"), result.output());
+    }
+
     private Result rondo(Map<String, String> environment, String... arguments) throws Exception {
         Path output = folder.resolve("output");
         List<String> command =

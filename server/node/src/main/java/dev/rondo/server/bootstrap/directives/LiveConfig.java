@@ -10,6 +10,7 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Observers;
 import dev.rondo.server.dispatch.OutputPolicy;
 import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.jvm.Sizing;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.EvictionRules;
@@ -124,10 +125,11 @@ public final class LiveConfig {
 
     private EvictionRules evictionRules() {
         long maxBytes = config.get(Config.MAX_MEMORY);
-        if (maxBytes > Runtime.getRuntime().maxMemory()
+        if (maxBytes > Sizing.dataIn(Runtime.getRuntime().maxMemory())
                 && maxBytes != databases.memory().rules().maxBytes()) {
-            log.warn("maxmemory is larger than the heap of the JVM, which should be at least one and a half times as"
-                    + " large");
+            log.warn(
+                    "The maxmemory of the group does not fit into this node; start it with {} MB of memory",
+                    Sizing.memoryFor(maxBytes) >> 20);
         }
         return new EvictionRules(
                 maxBytes,

@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap.process;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
+import dev.rondo.server.jvm.Sizing;
 import dev.rondo.server.keyspace.MemoryUse;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -8,14 +9,12 @@ import java.lang.management.MemoryUsage;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,12 +31,6 @@ public final class HeapMeter implements AutoCloseable {
     private static final double MOST_USED = 0.85;
     /** The part of the heap beyond that for clients, and for writes that other nodes have accepted. */
     private static final double HEADROOM = 0.05;
-
-    /**
-     * The part of the heap that data can take without long pauses. While keys come and go, a concurrent collector
-     * leaves up to a quarter of each region as garbage, and needs free space to finish before the heap runs out.
-     */
-    private static final double MOST_DATA_WITHOUT_PAUSES = 2.0 / 3;
 
     private static final int COLLECTIONS = 3;
     /**
@@ -65,8 +58,6 @@ public final class HeapMeter implements AutoCloseable {
     private long measuredWithBytes; // the size of the data then; guarded by this
     private final NotificationListener listener =
             (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
-    private volatile @Nullable SoftHeapLimit softLimit;
-    private volatile @Nullable HeapTrimmer trimmer;
     private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
 
     /** Measures nothing before {@link #start}. */
@@ -84,14 +75,6 @@ public final class HeapMeter implements AutoCloseable {
         return Math.min(ASSUMED_SURPLUS_BYTES, heapBytes / 4);
     }
 
-    /**
-     * Limits the data to what the heap holds without long pauses, unless maxmemory is set. Nodes with peers need this,
-     * because the peers take a node that pauses for dead.
-     */
-    public void avoidLongPauses() {
-        memory.defaultLimitBytes((long) ((heapBytes - assumedSurplus()) * MOST_DATA_WITHOUT_PAUSES));
-    }
-
     /** Sets the first limit, and starts to listen to the garbage collectors. */
     public void start() {
         tick();
@@ -100,16 +83,6 @@ public final class HeapMeter implements AutoCloseable {
                 emitter.addNotificationListener(listener, null, collector);
             }
         }
-    }
-
-    /**
-     * Lets the heap grow and shrink with the data. Must be called only if nothing else uses this JVM.
-     *
-     * @param hasNoClients whether clients leave the node alone at present; called by {@link #tick}
-     */
-    public void steerHeap(BooleanSupplier hasNoClients) {
-        trimmer = HeapTrimmer.ofJvm(memory, hasNoClients);
-        softLimit = new SoftHeapLimit();
     }
 
     private void collected(Notification notification, GarbageCollectorMXBean collector) {
@@ -174,26 +147,19 @@ public final class HeapMeter implements AutoCloseable {
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
         memory.nominalHeapBytes((long) (heapBytes * MOST_USED) - assumedSurplus());
         memory.headroomBytes((long) (heapBytes * HEADROOM));
-        SoftHeapLimit limit = softLimit;
-        if (limit != null) {
-            limit.follow(memory.usedBytes(), surplusBytes);
-        }
-        HeapTrimmer present = trimmer;
-        if (present != null) {
-            present.tick(nowNs);
-        }
+        memory.defaultLimitBytes(Sizing.dataIn(heapBytes));
         if (isHeapTheLimit() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
             warnedAtNs = nowNs;
             log.warn(
                     "The heap of {} MB is nearly full, {} MB of it with data: writes that need memory are refused, or"
-                            + " make room as maxmemory-policy says. Give the JVM a larger heap (-Xmx), or set maxmemory",
+                            + " make room as maxmemory-policy says. Give the node more memory, or set maxmemory",
                     heapBytes >> 20,
                     memory.dataBytes() >> 20);
         }
     }
 
     private boolean isHeapTheLimit() {
-        return memory.rules().maxBytes() == 0 ? memory.isOver() : memory.isHeapFull();
+        return memory.isHeapFull() || memory.rules().maxBytes() == 0 && memory.isOver() && !memory.isCache();
     }
 
     private synchronized long minSurplus() {

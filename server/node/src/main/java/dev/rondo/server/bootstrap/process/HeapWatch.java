@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class HeapWatch implements AutoCloseable {
     /** Why the node ends. Made in advance, while there is memory. */
     public static final String SENTENCE = "this node stops, because it has run out of memory in its heap of "
-            + (Runtime.getRuntime().maxMemory() >> 20) + " MB; allow more with -Xmx, or store less";
+            + (Runtime.getRuntime().maxMemory() >> 20) + " MB; give it more memory, or store less";
 
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(500);
     /** The number of tests in a row that must fail. A request that has failed gives its memory back sooner. */

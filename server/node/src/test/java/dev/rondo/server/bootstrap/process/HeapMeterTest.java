@@ -43,8 +43,7 @@ class HeapMeterTest {
     }
 
     @Test
-    void aNodeWithPeersLeavesAThirdOfItsHeapToTheCollector() {
-        meter.avoidLongPauses();
+    void withoutMaxmemoryTheDataLeavesRoomForTheCollector() {
         hold(49);
         assertFalse(memory.isOver());
         assertEquals(0, memory.syncBudget().roomBytes(true));
@@ -58,7 +57,7 @@ class HeapMeterTest {
             meter.collected(10 * MB, () -> 60 * MB);
         }
         meter.tick();
-        assertEquals(memory.nominalLimitBytes(), memory.limitBytes());
+        assertEquals(60 * MB, memory.heapBytes());
     }
 
     @Test
@@ -86,7 +85,7 @@ class HeapMeterTest {
         assertTrue(memory.isHeapFull());
         assertTrue(memory.isOver());
         hold(59);
-        assertFalse(memory.isOver());
+        assertFalse(memory.isHeapFull());
     }
 
     @Test

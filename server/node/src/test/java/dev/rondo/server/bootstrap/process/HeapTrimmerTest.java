@@ -11,15 +11,9 @@ class HeapTrimmerTest {
 
     private final class FakeHeap implements HeapTrimmer.Heap {
         @Override
-        public long committedBytes() {
-            return committedBytes;
-        }
-
-        @Override
         public void trim() {
             trims++;
             trimEndsAtNs = nowNs + trimNs;
-            committedBytes = memory.usedBytes() + 30 * MB;
         }
 
         @Override
@@ -29,11 +23,9 @@ class HeapTrimmerTest {
     }
 
     private final MemoryUse memory = new MemoryUse();
-    private boolean hasClients = true;
-    private long committedBytes = 30 * MB;
     private long trimNs;
     private long trimEndsAtNs;
-    private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, () -> !hasClients, 0);
+    private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, 0);
     private long nowNs;
     private int trims;
 
@@ -55,17 +47,6 @@ class HeapTrimmerTest {
         assertEquals(0, hold(1000, 60), "the data has come back in time");
         assertEquals(1, hold(100, 11));
         assertEquals(1, hold(40, 600), "too little to gain");
-    }
-
-    @Test
-    void aHeapThatHasGrownShrinksOnceWhenClientsLeave() {
-        hold(0, 1);
-        committedBytes = 3000 * MB;
-        assertEquals(0, hold(1000, 600));
-        hasClients = false;
-        assertEquals(0, hold(1000, 59));
-        assertEquals(1, hold(1000, 2));
-        assertEquals(1, hold(1000, 600));
     }
 
     @Test
@@ -94,22 +75,5 @@ class HeapTrimmerTest {
         memory.requestPurge();
         hold(1000, 1);
         assertEquals(2, hold(0, 30));
-    }
-
-    @Test
-    void aNodeWithoutClientsIsLeftAloneWhileItIsFilled() {
-        hasClients = false;
-        for (int megabytes = 100; megabytes <= 2000; megabytes += 100) {
-            committedBytes = 2 * MB * megabytes;
-            assertEquals(0, hold(megabytes, 30));
-        }
-        assertEquals(1, hold(2000, 31));
-    }
-
-    @Test
-    void whatLoadingHasLeftGoesBack() {
-        hasClients = false;
-        committedBytes = 3000 * MB; // before the first tick
-        assertEquals(1, hold(1000, 61));
     }
 }

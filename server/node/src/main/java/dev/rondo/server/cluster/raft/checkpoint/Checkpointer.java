@@ -30,7 +30,7 @@ public final class Checkpointer {
     /** How long writes go on while a log is far too large. A single large write must not cause errors for others. */
     private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    private final RaftLogBudget budget;
+    private final RaftLogBudget heapBudget;
     private final DeletedData deleted;
     private final ServedGroups served;
     private final LongSupplier nanoTime;
@@ -55,7 +55,7 @@ public final class Checkpointer {
             LongSupplier nanoTime) {
         this.served = served;
         this.nanoTime = nanoTime;
-        this.budget = budget;
+        this.heapBudget = budget;
         this.deleted = new DeletedData(databases.get(0), budget.totalBytes() / 2);
         this.transfers = transfers;
         this.databases = databases;
@@ -74,6 +74,8 @@ public final class Checkpointer {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
         databases.memory().logBytes(usedBytes);
+        RaftLogBudget budget =
+                heapBudget.forMaxmemory(databases.memory().rules().maxBytes());
         boolean mayAwait = budget.mayAwaitVoters(databases.memory().heapRoomBytes());
         long[] maxBytes = new long[SlotGroups.GROUPS];
         Arrays.setAll(
@@ -86,7 +88,7 @@ public final class Checkpointer {
         node.logBytes().thenAccept(sizes -> {
             for (int group = 0; group < sizes.length; group++) {
                 logBytes.set(group, sizes[group]);
-                limit(group, budget.isFarExceeded(usedBytes, sizes[group]));
+                limit(group, heapBudget.isFarExceeded(usedBytes, sizes[group]));
                 boolean isDue = sizes[group] > maxBytes[group] || sizes[group] > 0 && shrunk.get(group);
                 writer.tick(node, group, isDue);
             }

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.raft.checkpoint;
 
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.jvm.Sizing;
 
 /**
  * How much memory the logs of a node's groups may take before checkpoints shorten them. Immutable.
@@ -14,9 +15,19 @@ public record RaftLogBudget(long totalBytes) {
     /** How much longer a log may get while another node needs it. After a checkpoint, that node needs all keys. */
     private static final int TIMES_WHILE_NEEDED = 8;
 
+    private static final int HEAP_DIVISOR = 8;
+    /** A small maxmemory leaves this budget. With less, groups would write checkpoints all the time. */
+    private static final long MIN_BYTES = 64L << 20;
+
     /** An eighth of the heap of this JVM. */
     public static RaftLogBudget ofHeap() {
-        return new RaftLogBudget(Runtime.getRuntime().maxMemory() / 8);
+        return new RaftLogBudget(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    }
+
+    /** The budget of a node with this maxmemory, which may be 0. Such a node is meant to use only a part of its heap. */
+    RaftLogBudget forMaxmemory(long maxBytes) {
+        long bytes = Math.max(MIN_BYTES, Sizing.heapFor(maxBytes) / HEAP_DIVISOR);
+        return maxBytes > 0 && bytes < totalBytes ? new RaftLogBudget(bytes) : this;
     }
 
     /** Whether logs may grow for a voter that is away. They must not take the room of stored keys. */

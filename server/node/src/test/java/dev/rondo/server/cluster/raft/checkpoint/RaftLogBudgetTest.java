@@ -38,6 +38,15 @@ class RaftLogBudgetTest {
     }
 
     @Test
+    void theBudgetOfALargeHeapFollowsMaxmemory() {
+        RaftLogBudget large = new RaftLogBudget(1024 * MB);
+        assertEquals(large, large.forMaxmemory(0));
+        assertEquals(large, large.forMaxmemory(Long.MAX_VALUE));
+        assertEquals(108 * MB, large.forMaxmemory(600 * MB).totalBytes());
+        assertEquals(budget, large.forMaxmemory(1));
+    }
+
+    @Test
     void onlyLargeLogsStopGrowingAtTwiceTheBudget() {
         assertFalse(budget.isFarExceeded(128 * MB, 128 * MB));
         assertFalse(budget.isFarExceeded(129 * MB, MB));

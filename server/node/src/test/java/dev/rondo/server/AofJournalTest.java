@@ -109,6 +109,7 @@ class AofJournalTest {
                 WireClient client = WireClient.to(cluster.nodes().get(0).port())) {
             client.call("SET", "{a}number", "12");
             client.call("SET", "{a}expiring", "x".repeat(100_000), "PXAT", "99999999999999");
+            client.call("SET", "{a}chunks", "0123456789a".repeat(40_000), "PXAT", "99999999999999");
             client.call("SETRANGE", "{a}grown", "3", "text");
             client.call("RPUSH", "{a}list", "x".repeat(100), "y");
             client.call("PEXPIREAT", "{a}list", "88888888888888");

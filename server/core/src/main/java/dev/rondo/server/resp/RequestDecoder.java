@@ -29,6 +29,7 @@ public final class RequestDecoder {
     private static final int NONE = -1;
     private static final byte[][] NO_REQUEST = {};
     private static final byte[] EMPTY = {};
+    private static final byte[] SKIPPED = Ascii.bytes("RONDO-SKIPPED");
 
     private @Nullable MemoryBudget budget;
 
@@ -45,6 +46,7 @@ public final class RequestDecoder {
     private int bulkLength = NONE;
     private byte @Nullable [] bulk; // an argument that arrives in more than one piece
     private int bulkReceived;
+    private boolean isSkipping; // the rest of the request is dropped
     private long requestBytes; // size of the arguments so far, with the overhead of their arrays
 
     /** The size of a request as a RESP array of bulk strings, in bytes. */
@@ -62,7 +64,15 @@ public final class RequestDecoder {
         maxRequestBytes = newMaxRequestBytes;
     }
 
-    /** Refuses large requests that this budget has no room for; null means no limit. */
+    /**
+     * Whether this request stands for one that had no room. It is an unknown command, so it keeps its place among the
+     * replies and aborts a transaction, also behind a gateway or a relay.
+     */
+    public static boolean wasSkipped(byte[][] request) {
+        return Arrays.equals(request[0], SKIPPED);
+    }
+
+    /** {@linkplain #wasSkipped Skips} large requests that this budget has no room for; null means no limit. */
     public void budget(@Nullable MemoryBudget newBudget) {
         budget = newBudget;
     }
@@ -84,6 +94,7 @@ public final class RequestDecoder {
         argumentCount = 0;
         bulkLength = NONE;
         bulk = null;
+        isSkipping = false;
         requestBytes = 0;
     }
 
@@ -99,7 +110,7 @@ public final class RequestDecoder {
 
     /** Received bytes of the incomplete request, with the array overhead of each argument. Any thread may call it. */
     public long pendingBytes() {
-        return requestBytes - (bulk == null ? 0 : bulkLength - bulkReceived);
+        return isSkipping ? 0 : requestBytes - (bulk == null ? 0 : bulkLength - bulkReceived);
     }
 
     /** Whether the decoder has consumed the beginning of a request, and waits for the rest. */
@@ -210,7 +221,8 @@ public final class RequestDecoder {
     }
 
     private byte[][] take() {
-        byte[][] result = arguments;
+        byte[][] result = isSkipping ? new byte[][] {SKIPPED} : arguments;
+        isSkipping = false;
         arguments = NO_REQUEST;
         expectedArguments = 0;
         argumentCount = 0;
@@ -251,10 +263,10 @@ public final class RequestDecoder {
             if (available >= bulkLength + 2) {
                 int from = position;
                 position += bulkLength + 2;
-                add(copy(input, from, bulkLength));
+                add(isSkipping ? EMPTY : copy(input, from, bulkLength));
                 return true;
             }
-            bulk = new byte[bulkRoom(available)];
+            bulk = isSkipping ? EMPTY : new byte[bulkRoom(available)];
             bulkReceived = 0;
         }
         return continueBulk(bulk, input, limit);
@@ -274,10 +286,13 @@ public final class RequestDecoder {
     }
 
     /** Takes the received bytes of a large argument out of the input. The array grows as bytes arrive. */
-    private boolean continueBulk(byte[] begun, byte[] input, int limit) throws ProtocolException {
+    private boolean continueBulk(byte[] begun, byte[] input, int limit) {
         int wanted = Math.min(bulkLength - bulkReceived, limit - position);
-        bulk = bulkReceived + wanted > begun.length ? grown(begun, bulkRoom(bulkReceived + wanted)) : begun;
-        System.arraycopy(input, position, bulk, bulkReceived, wanted);
+        boolean isFull = !isSkipping && bulkReceived + wanted > begun.length;
+        bulk = isFull ? grown(begun, bulkRoom(bulkReceived + wanted)) : begun;
+        if (!isSkipping) {
+            System.arraycopy(input, position, bulk, bulkReceived, wanted);
+        }
         bulkReceived += wanted;
         position += wanted;
         if (bulkReceived < bulkLength || limit - position < 2) {
@@ -289,15 +304,30 @@ public final class RequestDecoder {
         return true;
     }
 
-    /** The reservation ends at once, because the received bytes count as memory of the client. */
-    private byte[] grown(byte[] begun, int capacity) throws ProtocolException {
-        if (budget != null && capacity > MemoryBudget.UNRESERVED_BYTES) {
-            if (!budget.tryReserve(capacity - begun.length)) {
-                throw ProtocolException.tooLarge();
-            }
-            budget.release(capacity - begun.length);
+    /**
+     * Returns a larger array, or begins to skip the request. An argument needs room for itself and for its copy in a
+     * slot. The reservation ends at once, because the received bytes count as memory of the client.
+     */
+    private byte[] grown(byte[] begun, int capacity) {
+        if (budget == null || capacity <= MemoryBudget.UNRESERVED_BYTES) {
+            return Arrays.copyOf(begun, capacity);
         }
-        return Arrays.copyOf(begun, capacity);
+        long neededBytes = 2L * bulkLength - begun.length;
+        if (!budget.tryReserve(neededBytes)) {
+            return skip();
+        }
+        budget.release(neededBytes);
+        try {
+            return Arrays.copyOf(begun, capacity);
+        } catch (OutOfMemoryError e) { // the free heap is not in one piece
+            return skip();
+        }
+    }
+
+    private byte[] skip() {
+        isSkipping = true;
+        Arrays.fill(arguments, 0, argumentCount, EMPTY);
+        return EMPTY;
     }
 
     private boolean bulkHeader(byte[] input, int limit) throws ProtocolException {

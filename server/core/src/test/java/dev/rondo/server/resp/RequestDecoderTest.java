@@ -13,6 +13,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The forms of a request, and the limits with Redis's words for those who break them. */
 class RequestDecoderTest {
@@ -184,5 +185,35 @@ class RequestDecoderTest {
     void theLimitsAlsoApplyToARequestThatArrivesWhole() {
         decoder.limits(5, 1000);
         assertEquals("Protocol error: invalid bulk length", refusal("*2\r\n$3\r\nGET\r\n$6\r\nabcdef\r\n"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1000, 65_536})
+    void aRequestWithoutRoomIsSkippedAndTheNextOneIsRead(int pieceBytes) throws ProtocolException {
+        decoder.budget(new MemoryBudget() {
+            @Override
+            public boolean tryReserve(long bytes) {
+                return false;
+            }
+
+            @Override
+            public void release(long bytes) {}
+        });
+        ReplyWriter requests = new ReplyWriter();
+        requests.bulks(
+                new byte[][] {Ascii.bytes("MSET"), new byte[1], new byte[1 << 20], new byte[2], new byte[1 << 20]});
+        requests.bulks(new byte[][] {Ascii.bytes("PING")});
+        List<byte[][]> decoded = new ArrayList<>();
+        for (int limit = 0; limit < requests.size(); ) {
+            limit = Math.min(limit + pieceBytes, requests.size());
+            for (byte[][] next; (next = decoder.next(requests.array(), limit)) != null; ) {
+                decoded.add(next);
+            }
+            assertTrue(decoder.heldBytes() <= MemoryBudget.UNRESERVED_BYTES);
+            assertTrue(decoder.pendingBytes() <= MemoryBudget.UNRESERVED_BYTES);
+        }
+        assertEquals(2, decoded.size());
+        assertTrue(RequestDecoder.wasSkipped(decoded.get(0)));
+        assertEquals("PING", Ascii.string(decoded.get(1)[0]));
     }
 }

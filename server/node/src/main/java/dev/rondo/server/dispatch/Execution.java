@@ -18,6 +18,7 @@ import dev.rondo.server.command.RetryCommandException;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.resp.RequestDecoder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -272,6 +273,8 @@ final class Execution {
     void rejectUnknown(Client client, byte[][] arguments, ReplyWriter reply) {
         if (Arguments.is(arguments[0], "post") || Arguments.is(arguments[0], "host:")) {
             client.connection().closeForProtocolError("it has sent HTTP, which can be an attack through a browser");
+        } else if (RequestDecoder.wasSkipped(arguments)) {
+            reject(client, null, reply, Errors.OUT_OF_MEMORY);
         } else {
             reject(client, null, reply, Errors.unknownCommand(arguments));
         }

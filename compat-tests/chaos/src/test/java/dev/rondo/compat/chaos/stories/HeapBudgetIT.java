@@ -9,8 +9,10 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -125,10 +127,27 @@ class HeapBudgetIT {
             assertEquals(800, client.command(commands[2], "k").asLong());
             client.command("DEL", "k");
         }
-        client.command("SETRANGE", "k", "50000000", "x");
-        assertEquals(OOM, client.command("GETDEL", "k"));
-        assertEquals(OOM, client.command("GETSET", "k", "new"));
+        client.command("SETRANGE", "k", "50000000", "x"); // only a script needs a copy of it
+        assertEquals(OOM, client.command("EVAL", "return redis.pcall('GETDEL', 'k')", "0"));
+        assertEquals(OOM, client.command("EVAL", "return redis.pcall('GETSET', 'k', 'new')", "0"));
         assertEquals(50_000_001, client.command("STRLEN", "k").asLong());
+    }
+
+    @Test
+    void aStringOfMoreThanHalfTheFreeHeapIsSavedAndRead() {
+        client.command("SETRANGE", "k", "50000000", "x");
+        assertEquals(Reply.status("OK"), client.command("SAVE"));
+        assertFalse(client.command("DUMP", "k").isError());
+        assertEquals(50_000_000, client.command("GETDEL", "k").asText().indexOf('x'));
+    }
+
+    @Test
+    void aRequestWithoutRoomIsRefusedAndItsClientStays() {
+        client.command("SETRANGE", "k", "50000000", "x");
+        client.command("MULTI");
+        assertEquals(OOM, client.command("SET", "v", "x".repeat(30_000_000), "EX", "100"));
+        assertTrue(client.command("EXEC").toString().startsWith("-EXECABORT"));
+        assertEquals(VALUE, client.command("GET", "v").asText());
     }
 
     @Test
@@ -159,7 +178,11 @@ class HeapBudgetIT {
     void workingMemoryCountsToo() {
         client.command("SETRANGE", "k", "45000", "x");
         assertEquals(OOM, client.command("LCS", "k", "k"));
-        client.command("SETRANGE", "k", "50000000", "x");
+        byte[] noise = new byte[1_000_000];
+        new Random(1).nextBytes(noise);
+        for (int i = 0; i < 50; i++) {
+            client.command("APPEND", "k", new String(noise, StandardCharsets.ISO_8859_1));
+        }
         assertEquals(OOM, client.command("DUMP", "k"));
     }
 

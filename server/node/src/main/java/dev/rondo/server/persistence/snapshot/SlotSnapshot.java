@@ -1,6 +1,7 @@
 package dev.rondo.server.persistence.snapshot;
 
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.ClearedEntries;
@@ -91,7 +92,8 @@ final class SlotSnapshot implements CopyOnWriteView {
     public void changing(Entry entry) {
         try {
             if (!has(entry)) {
-                boolean isShared = isLarge(entry.unpacked());
+                Object value = entry.unpacked();
+                boolean isShared = value instanceof ChunkedString string ? string.isLarge() : isLarge(value);
                 CountedCopy copy =
                         new CountedCopy(EncodedKeys.Copy.of(home, entry), isShared ? Footprint.of(entry) : 0, account);
                 copies.accept(copy);

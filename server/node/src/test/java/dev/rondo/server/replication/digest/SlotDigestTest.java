@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.digest;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -315,5 +316,19 @@ class SlotDigestTest {
         scratch.end();
         RecordReader reader = new RecordReader(scratch.array(), 5, scratch.size());
         assertThrows(IllegalArgumentException.class, () -> SlotDigest.read(SEED, reader));
+    }
+
+    @Test
+    void aLongStringIsHashedInStepsAsItWasWhenTheScanFoundIt() {
+        byte[] bytes = Ascii.bytes("abcdefghijk".repeat(272_727));
+        Slot slot = Locked.slot(0);
+        put(slot, "k", bytes, 1, Entry.NO_EXPIRY);
+        SlotDigest digest = new SlotDigest(SEED, 1);
+        assertFalse(digest.addNext(slot, Integer.MAX_VALUE));
+        put(slot, "k", "other", 2, Entry.NO_EXPIRY);
+        assertFalse(digest.addNext(slot, 1000));
+        assertFalse(digest.addNext(slot, 1000));
+        assertTrue(digest.addNext(slot, 1000));
+        assertEquals(0xaad1eb047c519364L, digest.total(), "as in versions that keep the string in one array");
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.LongAdder;
  * that event loops need no common counter. Thread-safe.
  */
 public final class TombstoneBudget {
-    /** Bytes of a tombstone besides its key. */
+    /** Bytes of a tombstone besides its key, with its share of the log's free space. */
     private static final int OVERHEAD_BYTES = 48;
 
     private static final long MAX_BYTES =
@@ -43,17 +43,22 @@ public final class TombstoneBudget {
         return othersMayHaveMore;
     }
 
-    /** The size of the tombstone of a key. */
-    static long bytesOf(byte[] key) {
-        return (long) key.length + OVERHEAD_BYTES;
+    /** What the tombstone of a key counts. */
+    static long bytesOf(int keyLength) {
+        return (long) keyLength + OVERHEAD_BYTES;
     }
 
-    void took(byte[] key) {
-        bytes.add(bytesOf(key));
+    /** Whether the tombstone of a key would fit if there were no other. */
+    boolean canHold(int keyLength) {
+        return bytesOf(keyLength) <= maxBytes;
     }
 
-    void gave(byte[] key) {
-        bytes.add(-bytesOf(key));
+    void took(int keyLength) {
+        bytes.add(bytesOf(keyLength));
+    }
+
+    void gave(int keyLength) {
+        bytes.add(-bytesOf(keyLength));
     }
 
     /** Counts tombstones that were dropped early for lack of memory. */

@@ -85,6 +85,14 @@ class TombstonesTest {
     }
 
     @Test
+    void aKeyThatExceedsTheBudgetDisplacesNoOther() {
+        slot.remove(key(1), 1);
+        slot.remove(new byte[(int) MAX_BYTES], 2);
+        assertEquals(List.of("key1@1"), remembered());
+        assertEquals(1, tombstoneBudget.dropped());
+    }
+
+    @Test
     void aLargeBudgetIsKeptRoughlyAndTheNewestDeletionStays() {
         long maxBytes = 1 << 20;
         TombstoneBudget large = new TombstoneBudget(maxBytes);
@@ -104,12 +112,13 @@ class TombstonesTest {
         }
         Tombstones tombstones = present(slot.deletions().tombstones());
         List<String> some = new ArrayList<>();
-        long next = tombstones.visit(0, 10, (key, version) -> {
+        long end = tombstones.end();
+        long next = tombstones.visit(0, end, (key, version) -> {
             some.add(Ascii.string(key));
             return some.size() < 3;
         });
         tombstones.dropBefore(5);
-        assertEquals(10, tombstones.visit(next, 10, (key, version) -> some.add(Ascii.string(key))));
+        assertEquals(end, tombstones.visit(next, end, (key, version) -> some.add(Ascii.string(key))));
         assertEquals(List.of("key0", "key1", "key2", "key5", "key6", "key7", "key8", "key9"), some);
     }
 

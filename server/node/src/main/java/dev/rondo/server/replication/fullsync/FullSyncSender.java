@@ -415,7 +415,7 @@ public final class FullSyncSender {
     }
 
     /**
-     * The number up to which {@link #sendDeletions} must run, starting at 0, to send all deletions that the (locked)
+     * The position up to which {@link #sendDeletions} must run, starting at 0, to send all deletions that the (locked)
      * slot remembers.
      */
     public static long deletions(Slot slot) {
@@ -424,7 +424,7 @@ public final class FullSyncSender {
     }
 
     /**
-     * Sends tombstones, starting at number {@code from}. Returns the number to continue with. The slot must be locked.
+     * Sends tombstones, from a position on. Returns the position to continue with. The slot must be locked.
      */
     public long sendDeletions(Slot slot, PeerStream stream, long from, long to, BiConsumer<RecordWriter, Slot> begin) {
         begin.accept(record, slot);

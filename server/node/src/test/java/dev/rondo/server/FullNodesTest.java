@@ -116,6 +116,10 @@ class FullNodesTest {
             return info("cluster_slots_replica", 0, 1, 2).sum() == (long) replicas * SlotTable.SLOTS;
         });
         awaitFullest(80, 100, 0, 1, 2);
+
+        IntStream.of(0, 1, 2).forEach(number -> nodes.ask(number, "CONFIG", "SET", "maxmemory", "" + LIMIT_BYTES / 2));
+        write(2);
+        awaitFullest(35, 50, 0, 1, 2);
     }
 
     @ParameterizedTest

@@ -64,10 +64,13 @@ class OlderFoldersTest {
             for (String command : List.of("SELECT 1", "MOVE key:1 1", "COPY key:1 key:1 DB 1")) {
                 assertTrue(nodes.route(0, command.split(" ")).toString().contains("only database 0 until"), command);
             }
+            String[] newPolicy = {"CONFIG", "SET", "maxmemory-policy", "allkeys-s3fifo"};
+            assertTrue(nodes.ask(0, newPolicy).toString().contains("until 'rondo admin upgrade finish'"));
 
             assertEquals("OK", nodes.ask(1, "RONDO", "UPGRADE", "FINISH"));
             eventually(() -> versionsOnDisk().equals(Set.of(ClusterVersion.NEWEST)));
             eventually(() -> nodes.ask(0, "SELECT", "1").equals("OK"));
+            assertEquals("OK", nodes.ask(0, newPolicy));
         }
     }
 

@@ -71,6 +71,12 @@ class UsersIT {
     }
 
     @Test
+    void theManualChoosesAnEvictionPolicyAndReadsTheHits(@TempDir Path folder) throws IOException {
+        assertEquals(List.of("OK"), run("cache", "Choose a policy", folder));
+        assertEquals(List.of("OK", "keyspace_hits:0", "keyspace_misses:0"), run("cache", "Compare policies", folder));
+    }
+
+    @Test
     void theManualEmptiesOneDatabaseAndKeepsAnother(@TempDir Path folder) throws IOException {
         assertEquals(List.of("OK", "OK", "1", "cached"), run("databases", "Use a database", folder));
         assertEquals(List.of("OK", "OK", "OK", "0", "session"), run("databases", "Empty a database", folder));

@@ -5,19 +5,20 @@ import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionDebts;
+import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 
 /**
- * Evicts keys while more memory is in use than allowed. Chooses approximately the keys that the policy prefers, as
- * Redis does. Confined to one thread.
+ * Evicts keys while more memory is in use than allowed. The policy chooses them from a {@link Sample}. If the sample
+ * has expired keys, only these go. Confined to one thread.
  *
  * <ul>
  *   <li>It must be called with no slot locked. It takes one lock at a time and never waits for a lock.
@@ -37,12 +38,16 @@ public final class Evictor {
     private static final int LOW_TENACITY = 10;
     private static final int FULL_TENACITY = 100;
     private static final double GROWTH_PER_TENACITY = 1.15;
-    /** Maximum number of consecutive attempts that find no key. After that, slots are in use or their keys are gone. */
-    private static final int MAX_VAIN_ATTEMPTS = 32;
+    /** After so many samples in a row without an eviction, the slots are in use or their keys are gone. */
+    private static final int MAX_VAIN_SAMPLES = 4;
+    /** After this time, better victims may have come or expired. */
+    private static final long SAMPLE_VALID_MS = 100;
+    /** The sums of the node and the time are read again after so many evictions at the latest. */
+    private static final int KEYS_PER_STEP = 16;
+    /** The same in bytes, because other threads may be evicting for the same lack. */
+    private static final int BYTES_PER_STEP = 16 << 10;
 
-    private static final int VAIN_ATTEMPTS_WITH_A_LIST = 8;
-
-    /** A write evicts this many times its size, so that a heap that is too full gets emptier. */
+    /** A write evicts this many times its size, so that a node that is too full gets emptier. */
     private static final int PACE = 2;
     /** About what a new key takes besides its name and value. */
     private static final int KEY_OVERHEAD_BYTES = 64;
@@ -53,11 +58,12 @@ public final class Evictor {
     private final BooleanSupplier mayEvict;
     private final Clock clock;
     private final Call call;
-    private final SplittableRandom random = new SplittableRandom();
     private final ReplyWriter noReply = new ReplyWriter(0);
-    private final SlotSampler sampler;
-    private final EvictionPool pool = new EvictionPool();
-    private EvictionRules rules = EvictionRules.NONE;
+    private final BiConsumer<Slot, Entry> remover = this::remove;
+    private final Sample sample;
+    private Victims victims = RankedVictims.none();
+    private EvictionRules rules = EvictionRules.NONE; // of the victims
+    private long sampledAtMs;
     private long nowMs;
     private long evictedBytes;
     private long aheadBytes; // what keepPace has evicted beyond its aim
@@ -73,12 +79,12 @@ public final class Evictor {
         databases = call.databases();
         memory = databases.memory();
         debts = memory.debts();
-        sampler = new SlotSampler(databases);
+        sample = new Sample(databases, call.random());
     }
 
     /** Whether room must be made before a request. */
     public boolean isNecessary() {
-        return memory.isOver() || debts.isAnyOpen();
+        return memory.needsRoom() || debts.isAnyOpen();
     }
 
     /**
@@ -86,28 +92,28 @@ public final class Evictor {
      * short if large values replace small ones.
      */
     public void keepPace(long writtenBytes) {
-        if (!isBehind() || !mayEvict.getAsBoolean()) {
+        boolean isTooFull = ownExcessBytes() > 0;
+        if (!(isTooFull || debts.isAnyOpen()) || !mayEvict.getAsBoolean()) {
             return;
         }
         aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
         long aimBytes = evictedBytes - aheadBytes;
-        evictWhile(() -> evictedBytes < aimBytes && isBehind(), isTooFull() ? any -> true : debts::isOpenFor, MAX_NS);
+        evict(
+                () -> Math.min(aimBytes - evictedBytes, isTooFull ? ownExcessBytes() : debts.leastOpenBytes()),
+                isTooFull ? any -> true : debts::isOpenFor,
+                MAX_NS);
         aheadBytes = Math.max(0, evictedBytes - aimBytes);
+    }
+
+    /** What this node evicts without waiting for debts, which can come late. */
+    private long ownExcessBytes() {
+        return memory.bytesAbove(memory.evictsAlone() ? memory.limitBytes() : memory.toleratedBytes());
     }
 
     /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
     public void evictBytes(long bytes) {
         long aimBytes = evictedBytes + bytes;
-        evictWhile(() -> evictedBytes < aimBytes && mayEvict.getAsBoolean(), any -> true, MAX_NS);
-    }
-
-    private boolean isBehind() {
-        return debts.isAnyOpen() || isTooFull();
-    }
-
-    /** Unlike maxmemory, a heap can't be exceeded for a while. And debts can come late. */
-    private boolean isTooFull() {
-        return memory.evictsAlone() ? memory.isHeapFull() : memory.isOverfull();
+        evict(() -> mayEvict.getAsBoolean() ? aimBytes - evictedBytes : 0, any -> true, MAX_NS);
     }
 
     /** Makes room before a request. Returns false if memory is exhausted and no key may be evicted. */
@@ -125,9 +131,9 @@ public final class Evictor {
             return true;
         }
         if (memory.evictsAlone() && memory.isOver()) {
-            evictWhile(memory::isOver, any -> true, budgetNs);
+            evict(this::ownExcessBytes, any -> true, budgetNs);
         } else {
-            evictWhile(debts::isAnyOpen, debts::isOpenFor, budgetNs);
+            evict(debts::leastOpenBytes, debts::isOpenFor, budgetNs);
         }
         boolean isOver = memory.isOver();
         memory.exceeds(isOver);
@@ -142,92 +148,78 @@ public final class Evictor {
         return tenacity <= LOW_TENACITY ? NS_PER_LOW_TENACITY * tenacity : Math.min(MAX_NS, (long) most);
     }
 
-    /** Ends early if the time is over, or if it finds only keys that are in use. */
-    private void evictWhile(BooleanSupplier lacksRoom, Predicate<Slot> from, long budgetNs) {
-        if (!lacksRoom.getAsBoolean()) {
-            return;
-        }
-        if (!memory.rules().equals(rules)) {
-            rules = memory.rules();
-            pool.clear(); // its scores belong to the old rules
-        }
-        if (!rules.policy().evicts()) {
+    /** Evicts until no bytes are lacking. Ends early if the time is over, or if it finds only keys that are in use. */
+    private void evict(LongSupplier lackingBytes, IntPredicate from, long budgetNs) {
+        EvictionRules present = memory.rules();
+        long bytes = present.policy().evicts() ? lackingBytes.getAsLong() : 0;
+        if (bytes <= 0) {
             return;
         }
         nowMs = clock.nowMs();
+        if (!present.equals(rules) || Math.abs(nowMs - sampledAtMs) > SAMPLE_VALID_MS) {
+            rules = present;
+            victims = RankedVictims.none();
+        }
         long startNs = System.nanoTime();
-        int vain = 0;
+        int vainSamples = 0;
         do {
-            if (!memory.hasKeys(rules.policy().isVolatileOnly())) {
-                return;
+            if (evictVictims(bytes, from) || chooseVictims(from) && evictVictims(bytes, from)) {
+                vainSamples = 0;
+            } else {
+                vainSamples++;
             }
-            sampler.prepare(rules.policy().isVolatileOnly(), vain == VAIN_ATTEMPTS_WITH_A_LIST, from);
-            vain = evictOne(from) ? 0 : vain + 1;
-            if (!lacksRoom.getAsBoolean()) {
-                return;
-            }
-        } while (vain < MAX_VAIN_ATTEMPTS && System.nanoTime() - startNs < budgetNs);
+            bytes = lackingBytes.getAsLong();
+        } while (bytes > 0 && vainSamples < MAX_VAIN_SAMPLES && System.nanoTime() - startNs < budgetNs);
     }
 
-    private boolean evictOne(Predicate<Slot> from) {
-        if (rules.policy().isRandom()) {
-            EvictionCandidate any = sample(from);
-            return any != null && evict(any);
-        }
-        for (int i = 0; i < rules.samples(); i++) {
-            EvictionCandidate candidate = sample(from);
-            if (candidate != null) {
-                pool.offer(candidate);
+    /** Takes one step towards freeing so many bytes. Returns false if no victim was left. */
+    private boolean evictVictims(long bytes, IntPredicate from) {
+        long aimBytes = evictedBytes + Math.min(bytes, BYTES_PER_STEP);
+        int evicted = 0;
+        while (evicted < KEYS_PER_STEP && evictedBytes < aimBytes) {
+            int key = victims.next();
+            if (key == Victims.NONE) {
+                break;
+            } else if (from.test(sample.slot(key).index()) && sample.ifUnchanged(key, remover)) {
+                evicted++;
             }
         }
-        while (true) {
-            EvictionCandidate best = pool.poll();
-            if (best == null || from.test(best.slot()) && evict(best)) {
-                return best != null;
-            }
-        }
+        return evicted > 0;
     }
 
-    /** Returns a random key that may be evicted; null if its slot is in use or has no such key left. */
-    private @Nullable EvictionCandidate sample(Predicate<Slot> from) {
-        Slot slot = sampler.choose(random, from);
-        if (slot == null || !slot.tryLock()) {
-            return null;
-        }
-        try {
-            return isFree(slot) ? EvictionCandidate.sample(slot, random, nowMs, rules) : null;
-        } finally {
-            slot.unlock();
-        }
-    }
-
-    /** Evicts a candidate. Returns false if its slot is in use, or if the key was used since it became a candidate. */
-    private boolean evict(EvictionCandidate candidate) {
-        Slot slot = candidate.slot();
-        if (!slot.tryLock()) {
+    /** Takes a new sample. Returns false if the node has no key that the policy evicts. */
+    private boolean chooseVictims(IntPredicate from) {
+        EvictionPolicy policy = rules.policy();
+        if (!memory.hasKeys(policy.isVolatileOnly())) {
             return false;
         }
-        try {
-            Entry entry = isFree(slot) ? slot.find(candidate.key()) : null;
-            if (entry == null || !candidate.isStillValid(entry, nowMs, rules)) {
-                return false;
-            }
-            call.begin(null, databases.get(slot.database()), noReply, nowMs);
-            call.locked(slot, slot);
-            return call.commitAfter(() -> {
-                long beforeBytes = slot.bytes();
-                call.maintenance().evict(slot, entry);
-                long freedBytes = beforeBytes - slot.bytes();
-                evictedBytes += freedBytes;
-                debts.evicted(slot, freedBytes);
-                return true;
-            });
-        } finally {
-            slot.unlock();
+        sample.renew(policy.isVolatileOnly(), from, nowMs);
+        sampledAtMs = nowMs;
+        int expired = sample.countExpired(databases.expiryTimeMs(nowMs));
+        if (expired > 0) {
+            victims = RankedVictims.firstToExpire(sample, expired);
+        } else if (policy == EvictionPolicy.ALLKEYS_S3FIFO) {
+            victims = new S3FifoVictims(sample, memory.ghosts(), rules, nowMs);
+        } else {
+            victims = RankedVictims.byPolicy(sample, rules, nowMs);
         }
+        return true;
     }
 
-    private boolean isFree(Slot slot) {
-        return slot.isPrimary() && !slot.isOccupied() && !databases.isReadOnly();
+    private void remove(Slot slot, Entry entry) {
+        call.begin(null, databases.get(slot.database()), noReply, nowMs);
+        call.locked(slot, slot);
+        call.commitAfter(() -> {
+            long beforeBytes = slot.bytes();
+            if (entry.isExpired(call.expiryTimeMs())) {
+                call.maintenance().removeAny(slot, entry);
+            } else {
+                call.maintenance().evict(slot, entry);
+            }
+            long freedBytes = beforeBytes - slot.bytes();
+            evictedBytes += freedBytes;
+            debts.evicted(slot, freedBytes);
+            return slot;
+        });
     }
 }

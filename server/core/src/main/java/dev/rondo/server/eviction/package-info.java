@@ -1,4 +1,4 @@
-/** Chooses and removes keys when memory is short, by Redis's policies. */
+/** Chooses and removes keys when memory is short, by Redis's policies or by S3-FIFO. */
 @NullMarked
 package dev.rondo.server.eviction;
 

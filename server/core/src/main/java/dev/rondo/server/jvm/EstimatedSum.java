@@ -34,10 +34,18 @@ public final class EstimatedSum {
         drift.amount += amount;
         if (Math.abs(drift.amount) >= step) {
             drift.amount = 0;
-            do { // repeats if this thread was held up, because it may have overwritten a newer estimate
-                estimate = sum.sum();
-            } while (Math.abs(sum.sum() - estimate) >= step);
+            renew();
         }
+    }
+
+    /** Makes the estimate {@link #exact}, and returns it. */
+    public long renew() {
+        long exact;
+        do { // repeats if this thread was held up, because it may have overwritten a newer estimate
+            exact = sum.sum();
+            estimate = exact;
+        } while (Math.abs(sum.sum() - exact) >= step);
+        return exact;
     }
 
     /** The exact sum, apart from changes that are under way. Slow while many threads change it. */

@@ -65,10 +65,22 @@ public final class EvictionDebts {
         return isAnyOpen;
     }
 
-    /** Whether an owner of this slot waits for evictions. */
-    public boolean isOpenFor(Slot slot) {
+    /** What is left of the smallest open debt; 0 if none is open. */
+    public long leastOpenBytes() {
+        long leastBytes = 0;
         for (Debt debt : debts) {
-            if (debt.isOpen() && debt.slots.get(slot.index())) {
+            long openBytes = debt.requestedBytes - debt.evictedBytes();
+            if (openBytes > 0 && (leastBytes == 0 || openBytes < leastBytes)) {
+                leastBytes = openBytes;
+            }
+        }
+        return leastBytes;
+    }
+
+    /** Whether an owner of this slot waits for evictions. */
+    public boolean isOpenFor(int slot) {
+        for (Debt debt : debts) {
+            if (debt.isOpen() && debt.slots.get(slot)) {
                 return true;
             }
         }

@@ -2,7 +2,7 @@ package dev.rondo.server.keyspace;
 
 import java.util.Locale;
 
-/** Which keys are evicted when memory is short: the directive maxmemory-policy. The constants have Redis's order. */
+/** Which keys are evicted when memory is short: the directive maxmemory-policy. Redis has all but S3-FIFO. */
 public enum EvictionPolicy {
     VOLATILE_LRU(true, Order.IDLE),
     VOLATILE_LFU(true, Order.SELDOM_USED),
@@ -11,6 +11,7 @@ public enum EvictionPolicy {
     ALLKEYS_LRU(false, Order.IDLE),
     ALLKEYS_LFU(false, Order.SELDOM_USED),
     ALLKEYS_RANDOM(false, Order.RANDOM),
+    ALLKEYS_S3FIFO(false, Order.QUEUED),
     NOEVICTION(false, Order.NONE);
 
     /** Which of the evictable keys goes first. */
@@ -19,11 +20,9 @@ public enum EvictionPolicy {
         SELDOM_USED,
         SOON_EXPIRED,
         RANDOM,
+        QUEUED,
         NONE
     }
-
-    /** Scores of {@link Order#SOON_EXPIRED} count down from this, so that an earlier expiry has a higher score. */
-    private static final long MAX_SCORE = Long.MAX_VALUE;
 
     private final boolean volatileOnly;
     private final Order order;
@@ -52,23 +51,18 @@ public enum EvictionPolicy {
         return order != Order.NONE;
     }
 
-    /** Whether keys are evicted in random order. */
-    public boolean isRandom() {
-        return order == Order.RANDOM;
-    }
-
     /** Whether entries record how often they are used, instead of when they were last used. */
     public boolean countsUses() {
-        return order == Order.SELDOM_USED;
+        return order == Order.SELDOM_USED || order == Order.QUEUED;
     }
 
-    /** The eviction score of a key. Keys with higher scores are evicted first. */
-    public long score(Entry entry, long nowMs, EvictionRules rules) {
+    /** Keys with lower ranks are evicted first; with S3-FIFO, they leave their queue first. Not negative. */
+    public long rank(int useMark, long expireAtMs, long nowMs, EvictionRules rules) {
         return switch (order) {
-            case IDLE -> LruLfuClock.idleSeconds(entry.useMark(), nowMs);
-            case SELDOM_USED ->
-                LruLfuClock.MOST_FREQUENT - LruLfuClock.frequency(entry.useMark(), nowMs, rules.lfuDecayMinutes());
-            case SOON_EXPIRED -> MAX_SCORE - entry.expireAtMs();
+            case IDLE -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(useMark, nowMs);
+            case SELDOM_USED -> LruLfuClock.frequency(useMark, nowMs, rules.lfuDecayMinutes());
+            case SOON_EXPIRED -> expireAtMs;
+            case QUEUED -> S3FifoMark.position(useMark, nowMs);
             case RANDOM, NONE -> 0;
         };
     }

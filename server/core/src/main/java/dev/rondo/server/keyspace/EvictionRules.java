@@ -13,4 +13,18 @@ public record EvictionRules(
         long maxBytes, EvictionPolicy policy, int samples, int tenacity, int lfuLogFactor, int lfuDecayMinutes) {
     /** Redis's defaults: no limit, no eviction. */
     public static final EvictionRules NONE = new EvictionRules(0, EvictionPolicy.NOEVICTION, 5, 10, 10, 1);
+
+    /** The counter in a use mark, for OBJECT FREQ. The policy must count uses. */
+    public int frequency(int useMark, long nowMs) {
+        return isS3Fifo() ? S3FifoMark.uses(useMark) : LruLfuClock.frequency(useMark, nowMs, lfuDecayMinutes);
+    }
+
+    /** The use mark of a new key with this {@link #frequency}, for RESTORE. */
+    public int markOfFrequency(int frequency, long nowMs) {
+        return isS3Fifo() ? S3FifoMark.inSmall(frequency, nowMs) : LruLfuClock.ofFrequency(frequency, nowMs);
+    }
+
+    boolean isS3Fifo() {
+        return policy == EvictionPolicy.ALLKEYS_S3FIFO;
+    }
 }

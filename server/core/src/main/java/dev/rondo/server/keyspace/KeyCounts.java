@@ -91,6 +91,7 @@ public final class KeyCounts {
 
     private final byte[] holdings = new byte[KeySlot.SLOTS];
     private final AtomicIntegerArray slotsByHolding = new AtomicIntegerArray(Holding.values().length);
+    private final long[] bytes = new long[KeySlot.SLOTS];
     private final OfDatabase first = new OfDatabase(0);
     private volatile OfDatabase[] byPrefix = {first}; // both are replaced when a database gets its first key
     private volatile List<OfDatabase> used = List.of(first);
@@ -129,6 +130,39 @@ public final class KeyCounts {
         if (isServed(slot)) {
             counts.servedExpiring.add(slot, more);
         }
+    }
+
+    void noteBytes(Slot slot) {
+        bytes[slot.index()] = slot.bytes();
+    }
+
+    /** See {@link Slot#bytes}. */
+    public long bytes(int slot) {
+        return bytes[slot];
+    }
+
+    /** Whether this node serves a slot, or has a replica that is in sync. */
+    public boolean isComplete(int slot) {
+        return isServed(slot) || holdings[slot] == Holding.COMPLETE_REPLICA.ordinal();
+    }
+
+    /** The number of keys that a slot has in all databases. */
+    public int keys(int slot) {
+        int sum = 0;
+        for (OfDatabase each : byPrefix) {
+            sum += each.keys[slot];
+        }
+        return sum;
+    }
+
+    /** Whether this node serves a slot that has keys, or with {@code onlyExpiring}, keys with an expiry. */
+    public boolean hasServedKeys(int slot, boolean onlyExpiring) {
+        for (OfDatabase each : byPrefix) {
+            if ((onlyExpiring ? each.expiring : each.keys)[slot] > 0) {
+                return isServed(slot);
+            }
+        }
+        return false;
     }
 
     private static Holding holdingOf(Slot slot) {

@@ -7,6 +7,7 @@ import dev.rondo.server.slab.Slabs;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -45,8 +46,13 @@ public final class MemoryUse implements MemoryBudget {
     /** Other primaries learn late that a node is full. So it may exceed its limit by the limit divided by this. */
     private static final int TOLERANCE_DIVISOR = 32;
 
+    /** From this limit on, the error of the estimated sums is well within the tolerance. */
+    private static final long MIN_ESTIMATED_LIMIT_BYTES = 128 << 20;
+
     private final Slabs slabs = new Slabs();
     private final LazyFree lazyFree = new LazyFree(slabs);
+    private final GhostQueue ghosts = new GhostQueue();
+    private final AtomicInteger handAngle = new AtomicInteger();
     private final EvictionDebts debts = new EvictionDebts();
     private final ChunkPool chunks = new ChunkPool();
     private final SyncBudget syncBudget = new SyncBudget(this);
@@ -90,7 +96,10 @@ public final class MemoryUse implements MemoryBudget {
     }
 
     public void rules(EvictionRules newRules) {
-        rules = newRules;
+        if (!newRules.equals(rules)) {
+            rules = newRules;
+            ghosts.clear();
+        }
     }
 
     /**
@@ -128,12 +137,27 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Sets the use mark of a new key. */
     public void isNew(Entry entry, long nowMs) {
-        entry.useMark(LruLfuClock.ofNew(nowMs, rules));
+        if (rules.isS3Fifo()) {
+            entry.useMark(ghosts.contains(entry.hash()) ? S3FifoMark.inMain(0, nowMs) : S3FifoMark.inSmall(0, nowMs));
+        } else {
+            entry.useMark(LruLfuClock.ofNew(nowMs, rules));
+        }
     }
 
     /** Updates the use mark of a key that is used now. */
     public void used(Entry entry, long nowMs, RandomGenerator random) {
-        entry.useMark(LruLfuClock.used(entry.useMark(), nowMs, rules, random));
+        int mark = entry.useMark();
+        entry.useMark(rules.isS3Fifo() ? S3FifoMark.used(mark, nowMs) : LruLfuClock.used(mark, nowMs, rules, random));
+    }
+
+    /** The keys that S3-FIFO has evicted lately. They count as {@link #other} memory. */
+    public GhostQueue ghosts() {
+        return ghosts;
+    }
+
+    /** Turns the hand that all evictors share, and returns its angle before. A whole turn is 2^32. */
+    public int turnHand(int angle) {
+        return handAngle.getAndAdd(angle);
     }
 
     /** Sets the source for the memory of clients and of the scripts that they run. */
@@ -143,7 +167,7 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Records what is stored besides the entries: scripts and functions. Must be called by one thread only. */
     public void other(long bytes) {
-        otherBytes = bytes;
+        otherBytes = bytes + ghosts.sizeBytes();
         peakBytes = Math.max(peakBytes, usedBytes());
     }
 
@@ -272,7 +296,7 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether the heap is full, and not merely until the next evictions of a cache. */
     public boolean lacksHeap() {
-        return isHeapFull() && (evictsAlone() || !(isCache() || mayEvict()) || isOverfull());
+        return isHeapFull() && (!(isCache() || mayEvict()) || isOverfull());
     }
 
     /** Whether this node stores more than it {@linkplain #toleratedBytes tolerates}. */
@@ -377,11 +401,12 @@ public final class MemoryUse implements MemoryBudget {
         return isAllowed(bytes - OVERDRAFT_BYTES) && !isAbove(hardLimitBytes() - bytes);
     }
 
-    /** Whether the allowance covers {@code bytes} more. As fast as {@link #isOver}. */
+    /** Whether the allowance covers {@code bytes} more. Only its last megabytes need the exact sum. */
     public boolean isAllowed(long bytes) {
         long most = maxGrowthBytes;
         return bytes <= maxWriteBytes
-                && (served.atMost() - takenOverBytes.get() + bytes <= most || growthBytes() + bytes <= most);
+                && (served.estimate() + OVERDRAFT_BYTES - takenOverBytes.get() + bytes <= most
+                        || growthBytes() + bytes <= most);
     }
 
     /** Called if this node has failed to apply a write of its cluster. A lack of memory then stops the node. */
@@ -401,7 +426,26 @@ public final class MemoryUse implements MemoryBudget {
         return isAbove(limitBytes());
     }
 
-    /** Every request asks this. Far below the limit, it reads nothing that other threads write for each request. */
+    /**
+     * Whether a request must evict or may be refused, apart from debts. Every request asks this, and a cache is always
+     * at its limit. So a large cache goes by the estimates, and evicts after each step of them.
+     */
+    public boolean needsRoom() {
+        if (!rules.policy().evicts()) {
+            return isOver();
+        }
+        long mostBytes = evictors == Evictors.ALL_PRIMARIES ? toleratedBytes() : limitBytes();
+        return mostBytes < MIN_ESTIMATED_LIMIT_BYTES
+                ? isAbove(mostBytes)
+                : served.estimate() + copies.estimate() + otherBytes > mostBytes && bytesAbove(mostBytes) > 0;
+    }
+
+    /** By how much {@link #storedBytes} exceeds a level; negative if it is below. Renews the estimates. */
+    public long bytesAbove(long levelBytes) {
+        return served.renew() + copies.renew() + otherBytes - levelBytes;
+    }
+
+    /** Far below the limit, it reads nothing that other threads write for each request. */
     private boolean isAbove(long limitBytes) {
         long roomBytes = limitBytes - otherBytes;
         return served.atMost() + copies.atMost() > roomBytes && dataBytes() > roomBytes;

@@ -498,6 +498,7 @@ public final class Slot extends ReservableLock {
     private void resized(long byBytes) {
         if (byBytes != 0) {
             bytes += byBytes;
+            contents.tally.noteBytes(this);
             memory.resized(isServed(), byBytes);
         }
     }

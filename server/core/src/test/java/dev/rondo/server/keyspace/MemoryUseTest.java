@@ -7,9 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.datatype.DataTypes;
-import dev.rondo.server.eviction.SlotSampler;
 import dev.rondo.server.resp.Ascii;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class MemoryUseTest {
@@ -106,20 +104,15 @@ class MemoryUseTest {
     }
 
     @Test
-    void slotsAreChosenAsOftenAsTheyHaveKeys() {
-        for (int i = 0; i < 90; i++) {
-            add("k" + i, 1);
+    void aLargeCacheNoticesItsLimitWithinAStepOfTheEstimate() {
+        memory.other(1L << 30);
+        memory.rules(limit(1L << 30));
+        for (int i = 0; i < 64; i++) {
+            add("k" + i, 1024);
         }
-        for (int i = 0; i < 10; i++) {
-            Locked.lock(databases.get(1).slot(7)).add(Ascii.bytes("k" + i), 1L);
-        }
-        SlotSampler sampler = new SlotSampler(databases);
-        sampler.prepare(false, true, any -> true);
-        SplittableRandom random = new SplittableRandom(5);
-        int first = 0;
-        for (int i = 0; i < 10_000; i++) {
-            first += sampler.choose(random, any -> true) == slot ? 1 : 0;
-        }
-        assertEquals(9000, first, 200);
+        assertTrue(memory.needsRoom());
+        memory.rules(limit(memory.storedBytes() - 1));
+        slot.remove(Ascii.bytes("k0"), 1);
+        assertFalse(memory.needsRoom());
     }
 }

@@ -50,7 +50,7 @@ record MemoryMeasurement(
                 }
             } else {
                 for (int index = range.first(); index <= range.last(); index++) {
-                    long bytes = keyspace.slot(index).bytes();
+                    long bytes = keyspace.tally().bytes(index);
                     otherBytes += bytes > 0 && table.hasPlace(self, index) ? bytes : 0;
                 }
             }

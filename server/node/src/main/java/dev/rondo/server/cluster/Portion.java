@@ -2,8 +2,8 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.EvictionPolicy;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.Slot;
 import java.util.BitSet;
 
 /**
@@ -30,15 +30,13 @@ final class Portion {
     void add(Keyspace keyspace, SlotTable.Range range) {
         EvictionPolicy policy = keyspace.memory().rules().policy();
         slots.set(range.first(), range.last() + 1);
+        KeyCounts counts = keyspace.tally();
         for (int index = range.first(); index <= range.last(); index++) {
-            Slot slot = keyspace.slot(index);
-            if (slot.isServed() || slot.isInSync()) {
+            if (counts.isComplete(index)) {
                 completeSlots++;
-                bytes += slot.bytes();
+                bytes += counts.bytes(index);
             }
-            if (!canEvict && policy.evicts() && slot.isServed()) {
-                canEvict = (policy.isVolatileOnly() ? slot.expiring() : slot.size()) > 0;
-            }
+            canEvict = canEvict || policy.evicts() && counts.hasServedKeys(index, policy.isVolatileOnly());
         }
     }
 

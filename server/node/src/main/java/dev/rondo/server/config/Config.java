@@ -373,7 +373,7 @@ public final class Config {
     /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */
     public static final Directive<Long> MAX_MEMORY_CLIENTS = add(ofNode("maxmemory-clients", 0L, bytesOrPercentage()));
 
-    /** Which keys to evict: one of the eight policies of Redis 7.2. */
+    /** Which keys to evict: one of the eight policies of Redis 7.2, or {@code allkeys-s3fifo}. */
     public static final Directive<String> MAX_MEMORY_POLICY = add(live(
             "maxmemory-policy",
             "noeviction",
@@ -385,6 +385,7 @@ public final class Config {
                     "allkeys-lru",
                     "allkeys-lfu",
                     "allkeys-random",
+                    "allkeys-s3fifo",
                     "noeviction")));
     /** Keys compared for each eviction; at most 64 apply. */
     public static final Directive<Integer> MAX_MEMORY_SAMPLES = add(live("maxmemory-samples", 5, integer(1, MOST)));

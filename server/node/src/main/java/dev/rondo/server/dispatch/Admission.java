@@ -74,11 +74,12 @@ final class Admission {
         this.allowance = new AllowanceGate(memory, evictor);
     }
 
-    /** Evicts keys if necessary. Each request needs this or its two halves first. No slot may be locked. */
+    /**
+     * Evicts keys if necessary, before a script runs. No slot may be locked. The request has waited for its allowance
+     * already. In a cache, it must not fail because other clients have used that up since.
+     */
     void evictIfNeeded() {
-        if (needsRoom()) {
-            makeRoom();
-        }
+        outOfMemory = evictor.isNecessary() && !evictor.makeRoom() || !memory.isAllowed(0) && !memory.isCache();
     }
 
     /** Notes whether memory is exhausted. Returns true if {@link #makeRoom} must follow. */
@@ -93,10 +94,6 @@ final class Admission {
         if (spec.hasKeys() && !spec.is(Flag.READONLY)) { // scripts too
             evictor.keepPace(Effects.sizeBytes(arguments));
         }
-        makeRoom();
-    }
-
-    private void makeRoom() {
         outOfMemory = !evictor.makeRoom() || !memory.isAllowed(0);
     }
 

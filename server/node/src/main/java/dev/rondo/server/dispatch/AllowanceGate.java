@@ -7,6 +7,7 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.resp.MemoryBudget;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -18,6 +19,8 @@ import java.util.concurrent.TimeUnit;
 final class AllowanceGate {
     /** After this time, the client's writes are refused at once, until one of them fits again. */
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
+    /** A cache always gets room again. It waits for longer than the last grant of a silent replica is valid. */
+    private static final long MAX_WAIT_OF_CACHE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long RETRY_MS = 10;
     /** A cache evicts this many times a large value. Its replicas share that memory, and each grants only a part. */
@@ -57,7 +60,7 @@ final class AllowanceGate {
             if (!fitsShare) {
                 evictor.evictBytes(EVICTED_PER_BYTE * bytes);
             }
-        } else if (nowNs - client.lacksAllowanceSinceNs() > MAX_WAIT_NS || memory.isFull()) {
+        } else if (nowNs - client.lacksAllowanceSinceNs() > maxWaitNs(bytes) || memory.isFull()) {
             return false;
         }
         Connection connection = client.connection();
@@ -65,5 +68,11 @@ final class AllowanceGate {
                 connection.loop().schedule(() -> connection.retry(arguments), RETRY_MS, TimeUnit.MILLISECONDS);
         connection.suspend(() -> retry.cancel(false));
         return true;
+    }
+
+    /** A large value may never fit into a share. */
+    private long maxWaitNs(long bytes) {
+        boolean willFit = bytes <= Math.max(memory.maxWriteBytes(), MemoryBudget.UNRESERVED_BYTES);
+        return willFit && memory.isCache() ? MAX_WAIT_OF_CACHE_NS : MAX_WAIT_NS;
     }
 }

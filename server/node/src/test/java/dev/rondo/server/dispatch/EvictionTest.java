@@ -72,7 +72,7 @@ class EvictionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "allkeys-random"})
+    @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "allkeys-random", "allkeys-s3fifo"})
     void oldKeysMakeRoomForNewOnes(String policy) {
         configure("maxmemory-policy", policy);
         allowMore(100_000);
@@ -116,6 +116,18 @@ class EvictionTest {
         allowMore(0);
         fill("new", 700);
         assertEquals(20, present("k", 20));
+    }
+
+    @Test
+    void s3FifoCountsUpToThreeUses() {
+        fill("old", 1);
+        configure("maxmemory-policy", "allkeys-s3fifo");
+        fill("new", 1);
+        for (long uses : List.of(0, 1, 2, 3, 3)) {
+            assertEquals(uses, client.call("OBJECT", "FREQ", "old0"));
+            assertEquals(uses, client.call("OBJECT", "FREQ", "new0"));
+            client.call("MGET", "old0", "new0");
+        }
     }
 
     @Test

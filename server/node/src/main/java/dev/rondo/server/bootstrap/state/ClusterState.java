@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap.state;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.group.RateLimitedWarning;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
@@ -10,10 +11,12 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.SharedState;
+import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.scripting.FunctionLibrary;
 import dev.rondo.server.scripting.LibraryAnnouncement;
@@ -47,6 +50,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     /** The longest wait for a change that never fails. A client that misses a script gets NOSCRIPT and sends it. */
     private static final long BRIEF_WAIT_MS = 1000;
+
+    private static final String POLICY_TOO_NEW =
+            "maxmemory-policy can't be allkeys-s3fifo in this cluster until 'rondo admin upgrade finish'";
 
     private final ClusterService cluster;
     private final Config config;
@@ -136,7 +142,10 @@ public final class ClusterState implements SharedState, AutoCloseable {
     }
 
     /** Waits for the state of the other members. Then adds what this node's configuration changes. */
-    public void catchUp() throws IOException, InterruptedException {
+    public void catchUp() throws StartException, IOException, InterruptedException {
+        if (isTooNew(config.get(Config.MAX_MEMORY_POLICY))) {
+            throw new StartException(POLICY_TOO_NEW);
+        }
         thread.catchUp();
         synchronized (store) {
             edits.apply();
@@ -145,6 +154,13 @@ public final class ClusterState implements SharedState, AutoCloseable {
         if (store.document().sizeBytes(StateKind.LIBRARY) > 0) {
             lanes.libraryChanges().awaitApplied();
         }
+    }
+
+    /** Whether the cluster may have nodes of a release that can't parse this eviction policy. */
+    private boolean isTooNew(String policy) {
+        return policy.equalsIgnoreCase(EvictionPolicy.ALLKEYS_S3FIFO.redisName())
+                && config.form() == Form.SHARDED
+                && !cluster.version().allows(ClusterVersion.V3);
     }
 
     private void merge(StateDocument other, boolean isLate) {
@@ -189,6 +205,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkSettings(Map<String, String> texts) {
+        if (isTooNew(texts.getOrDefault(Config.MAX_MEMORY_POLICY.name(), ""))) {
+            throw new CommandException("ERR " + POLICY_TOO_NEW);
+        }
         Map<String, Integer> sizes = new HashMap<>();
         texts.forEach((name, text) -> {
             if (requireNonNull(Config.find(name)).isOfCluster()) {

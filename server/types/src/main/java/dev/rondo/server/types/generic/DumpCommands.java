@@ -13,6 +13,7 @@ import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -122,9 +123,10 @@ final class DumpCommands {
     }
 
     private static void mark(Call call, Entry entry, Options options) {
-        boolean countsUses = call.databases().memory().rules().policy().countsUses();
+        EvictionRules rules = call.databases().memory().rules();
+        boolean countsUses = rules.policy().countsUses();
         if (countsUses && options.frequency >= 0) {
-            entry.useMark(LruLfuClock.ofFrequency((int) options.frequency, call.nowMs()));
+            entry.useMark(rules.markOfFrequency((int) options.frequency, call.nowMs()));
         } else if (!countsUses && options.idleSeconds > 0) {
             entry.useMark(LruLfuClock.ofTime(call.nowMs()) - (int) Math.min(options.idleSeconds, Integer.MAX_VALUE));
         }

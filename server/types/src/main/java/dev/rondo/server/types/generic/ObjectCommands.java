@@ -102,7 +102,7 @@ final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is not selected, access frequency not tracked." + AFTER_A_SWITCH);
         }
-        call.reply().integer(LruLfuClock.frequency(entry.useMark(), call.nowMs(), rules.lfuDecayMinutes()));
+        call.reply().integer(rules.frequency(entry.useMark(), call.nowMs()));
     }
 
     private static void idleTime(Call call) {

@@ -156,6 +156,7 @@ class BrokerTest {
                 || client.sent.contains("*3 $12 sunsubscribe $4 {x}1 :1 "));
         assertTrue(client.sent.get(1).endsWith(":1 "));
         assertEquals("0,0,1", client.counts);
+        assertEquals(1, broker.count(Kind.SHARD_CHANNEL));
         assertEquals(0, broker.deliverShard(leaving, MESSAGE));
         assertEquals(1, broker.deliverShard(staying, MESSAGE));
         client.tasks.forEach(Runnable::run);

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,11 @@ public final class PlannerAuthority implements SlotAuthority {
 
     /** The last table that left no slot due while none of its members was gone. It needs no second search. */
     private volatile long fulfilledEpoch = NO_EPOCH;
+
+    private record ReplicaCount(SlotTable table, int replicas) {}
+
+    /** Each INFO asks for it, and a table can have thousands of ranges. */
+    private volatile @Nullable ReplicaCount counted;
 
     /** @param publish sets the table that {@code table} returns */
     public PlannerAuthority(
@@ -149,7 +155,17 @@ public final class PlannerAuthority implements SlotAuthority {
     /** The number of replicas that the slot table names for this node's slot with the fewest. */
     @Override
     public int replicaCount() {
-        return table.get().ranges().stream()
+        SlotTable now = table.get();
+        ReplicaCount known = counted;
+        if (known == null || !known.table.equals(now)) {
+            known = new ReplicaCount(now, countReplicas(now));
+            counted = known;
+        }
+        return known.replicas;
+    }
+
+    private int countReplicas(SlotTable now) {
+        return now.ranges().stream()
                 .map(SlotTable.Range::owners)
                 .filter(owners -> !owners.isEmpty() && owners.get(0).id().equals(self))
                 .mapToInt(owners -> owners.size() - 1)

@@ -42,8 +42,6 @@
     <redisson.version>3.52.0</redisson.version>
     <spring-data-redis.version>4.1.2</spring-data-redis.version>
     <reactor.version>3.6.6</reactor.version>
-    <jetcd.version>0.8.6</jetcd.version>
-    <grpc.version>1.76.0</grpc.version>
     <selenium.version>4.53.0</selenium.version>
     <guava.version>33.8.0-jre</guava.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>

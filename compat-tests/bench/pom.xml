@@ -18,13 +18,6 @@
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-testkit</artifactId>
-      <!-- jetcd brings the full protobuf-java, which has the same classes. -->
-      <exclusions>
-        <exclusion>
-          <groupId>com.google.protobuf</groupId>
-          <artifactId>protobuf-javalite</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>tools.profiler</groupId>
@@ -32,9 +25,8 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <version>${jetcd.version}</version>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
   </dependencies>
 

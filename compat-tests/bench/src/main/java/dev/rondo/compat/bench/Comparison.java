@@ -15,7 +15,6 @@ import java.util.function.ToDoubleFunction;
 /** The results of one workload on several servers, over all rounds. For one thread. */
 final class Comparison {
     private static final int MAX_TURNS = 5;
-    private static final int CLUSTER_TURNS_AT_DEPTH_1 = 3;
 
     /** For each client. With fewer, the time to connect would matter. */
     private static final int MIN_PIPELINES_PER_TURN = 80;
@@ -40,9 +39,8 @@ final class Comparison {
 
     /** Measures all servers once more. The order changes with each turn. */
     void measure(int round, List<Contender> servers) {
-        boolean isCluster = servers.get(0).isCluster();
-        int turns = turnsPerRound(isCluster);
-        Workload ofTurn = isCluster ? load : load.part(turns);
+        int turns = turnsPerRound();
+        Workload ofTurn = load.part(turns);
         List<Round> rounds =
                 servers.stream().map(server -> new Round(server, ofTurn)).toList();
         for (int turn = 1; turn <= turns; turn++) {
@@ -58,15 +56,8 @@ final class Comparison {
         }
     }
 
-    /**
-     * The speed of a shared machine changes within seconds, so short turns are fairer. But they are too short for a
-     * cluster: see {@code RedisBenchmarkOutput}. So each turn of a cluster has the whole workload. At depth 1 it is
-     * repeated, because there the servers differ by less than two runs of one server do.
-     */
-    int turnsPerRound(boolean isCluster) {
-        if (isCluster) {
-            return load.depth() == 1 ? CLUSTER_TURNS_AT_DEPTH_1 : 1;
-        }
+    /** The speed of a shared machine changes within seconds, so short turns are fairer. */
+    int turnsPerRound() {
         int pipelinesPerClient = load.requests() / load.clients() / load.depth();
         return Math.max(1, Math.min(MAX_TURNS, pipelinesPerClient / MIN_PIPELINES_PER_TURN));
     }

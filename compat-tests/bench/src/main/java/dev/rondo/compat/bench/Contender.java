@@ -4,8 +4,6 @@ import dev.rondo.compat.testkit.Measurement;
 import dev.rondo.compat.testkit.RedisBenchmark;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.util.List;
-import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * A server or a cluster that redis-benchmark measures.
@@ -33,10 +31,6 @@ record Contender(String name, List<ServerProcess> processes) {
         this(name, List.of(process));
     }
 
-    boolean isCluster() {
-        return processes.size() > 1;
-    }
-
     /** Runs a workload once. */
     Result run(Workload load) {
         Round round = new Round(this, load);
@@ -44,24 +38,10 @@ record Contender(String name, List<ServerProcess> processes) {
         return round.end();
     }
 
-    /** Writes the data that a workload needs for itself. Returns a function that runs the workload once. */
-    Supplier<Measurement> prepare(Workload load) {
-        if (load.test().equals(PipelinedLoad.MIX)) {
-            return prepareMix(load);
-        }
-        return () -> new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
-                .run(processes.get(0).port(), isCluster(), load.test(), load.depth(), load.requests());
-    }
-
-    /** redis-benchmark can't mix commands. The other generator checks each reply, so it needs its own values. */
-    private Supplier<Measurement> prepareMix(Workload load) {
-        ServerProcess only = processes.get(0);
-        String value = "x".repeat(load.dataBytes());
-        Pipelines.fill(only, load.keys(), FILL_DEPTH, number -> List.of("SET", PipelinedLoad.key(number), value));
-        PipelinedLoad.Target all = new PipelinedLoad.Target(
-                only.port(), IntStream.range(0, load.keys()).toArray());
-        PipelinedLoad mix = new PipelinedLoad(List.of(all), load.clients(), load.depth(), load.dataBytes());
-        return () -> mix.run(load.test(), load.requests());
+    /** Runs a workload once, without a look at the processor time. */
+    Measurement measure(Workload load) {
+        return new RedisBenchmark(load.clients(), load.dataBytes(), load.keys())
+                .run(processes.get(0).port(), processes.size() > 1, load.test(), load.depth(), load.requests());
     }
 
     /** Replaces all keys by those of a workload, so that GET finds values of the right size. */

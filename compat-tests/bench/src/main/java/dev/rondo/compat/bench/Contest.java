@@ -1,47 +1,104 @@
 package dev.rondo.compat.bench;
 
-import java.io.PrintStream;
+import dev.rondo.compat.testkit.ServerProcess;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
 /**
- * Measures SET and GET on clusters in turns, so that all see the same drift in the speed of the machine.
+ * Measures one load on several targets. They take turns, so that all see the same drift in the speed of the machine.
  *
- * @param seconds how long a measurement takes
- * @param warmUpSeconds how long each cluster gets load before
- * @param firstRequests the number of requests in the first run. Its speed determines the size of the next run
+ * @param maxWarmUpSeconds how long to wait for the JIT compilers of a target. Filling the target may take longer
  */
-record Contest(int rounds, double seconds, double warmUpSeconds, int firstRequests) {
-    private static final List<String> TESTS = List.of("SET", "GET");
+record Contest(int rounds, double maxWarmUpSeconds) {
+    /** A target is warm if its compilers have used less than this share of one core in the latest turns. */
+    private static final double QUIET_SHARE = 0.05;
 
-    /** Prints a Markdown table, with ratios to the first cluster. Each round begins with another cluster. */
-    void run(List<LoadedCluster> clusters, PrintStream out) {
-        for (String test : TESTS) {
-            clusters.forEach(cluster -> cluster.warmUp(test, firstRequests, warmUpSeconds / TESTS.size()));
-        }
-        for (int round = 0; round < rounds; round++) {
-            List<LoadedCluster> order = new ArrayList<>(clusters);
-            Collections.rotate(order, round);
-            for (String test : TESTS) {
-                order.forEach(cluster -> cluster.measure(test, seconds));
+    private static final int QUIET_TURNS = 2;
+
+    /**
+     * The figures of one target over all its turns. They are sums, since a median would hide garbage collections.
+     *
+     * @param serverUs processor time of all its processes for each request, in microseconds
+     * @param generatorCores the cores that the generator has kept busy
+     * @param warmUp its seconds, with a "+" if the compilers were still busy
+     */
+    record Result(
+            String name,
+            double perSecond,
+            double serverUs,
+            Generator.Figures figures,
+            long peakMegabytes,
+            double generatorCores,
+            String warmUp) {}
+
+    /** Returns a result for each generator, and closes the generators. */
+    List<Result> run(List<? extends Generator> generators) {
+        try {
+            List<Score> scores = generators.stream()
+                    .map(each -> new Score(each, warmUp(each)))
+                    .toList();
+            List<Score> order = new ArrayList<>(scores);
+            for (int round = 0; round < rounds; round++) {
+                order.forEach(Score::takeTurn);
+                Collections.reverse(order);
             }
+            return scores.stream().map(Score::result).toList();
+        } finally {
+            generators.forEach(Generator::close);
         }
-        out.println("| Three nodes | | req/s | p50 ms | p99 ms | server time, us | load, cores | ratio |\n"
-                + "|---|---|---|---|---|---|---|---|");
-        TESTS.forEach(test -> clusters.forEach(cluster -> print(out, test, cluster, clusters.get(0))));
     }
 
-    private static void print(PrintStream out, String test, LoadedCluster cluster, LoadedCluster first) {
-        out.printf(
-                "| %s | %s | %,.0f | %.2f | %.2f | %.1f | %.2f | %s |%n",
-                test,
-                cluster.name(),
-                cluster.median(test, result -> result.measurement().requestsPerSecond()),
-                cluster.median(test, result -> result.measurement().p50Ms()),
-                cluster.median(test, result -> result.measurement().p99Ms()),
-                cluster.median(test, LoadedCluster.Result::serverUs),
-                cluster.median(test, LoadedCluster.Result::loadProcessors),
-                cluster == first ? "" : "**%.2f**".formatted(cluster.ratioTo(first, test)));
+    private String warmUp(Generator generator) {
+        List<ServerProcess> processes = generator.target().processes();
+        double seconds = 0;
+        int quietTurns = 0;
+        do {
+            double before = ProcessorTime.secondsOfCompilers(processes);
+            double turnSeconds = generator.takeTurn().seconds();
+            double compiled = Math.abs(ProcessorTime.secondsOfCompilers(processes) - before); // threads can end
+            quietTurns = generator.isFilled() && compiled < QUIET_SHARE * turnSeconds ? quietTurns + 1 : 0;
+            seconds += turnSeconds;
+        } while (!generator.isFilled() || quietTurns < QUIET_TURNS && seconds < maxWarmUpSeconds);
+        generator.takeFigures();
+        ProcessorTime.awaitIdleBriefly(processes);
+        return Math.round(seconds) + (quietTurns == 0 ? "+" : "");
+    }
+
+    private static final class Score {
+        private final Generator generator;
+        private final String warmUp;
+        private long requests;
+        private double seconds;
+        private double serverSeconds;
+        private double generatorSeconds;
+
+        Score(Generator generator, String warmUp) {
+            this.generator = generator;
+            this.warmUp = warmUp;
+        }
+
+        void takeTurn() {
+            List<ServerProcess> processes = generator.target().processes();
+            double serverBefore = ProcessorTime.secondsOf(processes);
+            double generatorBefore = ProcessorTime.secondsOfLoad();
+            Generator.Turn turn = generator.takeTurn();
+            generatorSeconds += ProcessorTime.secondsOfLoad() - generatorBefore;
+            ProcessorTime.awaitIdleBriefly(processes); // work that is left over belongs to this turn
+            serverSeconds += ProcessorTime.secondsOf(processes) - serverBefore;
+            requests += turn.requests();
+            seconds += turn.seconds();
+        }
+
+        Result result() {
+            return new Result(
+                    generator.target().name(),
+                    requests / seconds,
+                    serverSeconds * 1e6 / requests,
+                    generator.takeFigures(),
+                    generator.target().peakMegabytes(),
+                    generatorSeconds / seconds,
+                    warmUp);
+        }
     }
 }

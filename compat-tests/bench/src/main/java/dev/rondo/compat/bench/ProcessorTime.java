@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The processor time that processes have used so far, as Linux counts it. Stateless. */
 final class ProcessorTime {
@@ -54,11 +56,6 @@ final class ProcessorTime {
                 .isPresent();
     }
 
-    /** Whether the servers stay busy without load for longer than a JVM needs to compile and to collect garbage. */
-    static boolean spin(List<ServerProcess> servers) {
-        return !becomesIdle(servers, IDLE_PERIOD, Duration.ofSeconds(20));
-    }
-
     private static boolean becomesIdle(List<ServerProcess> servers, Duration period, Duration timeout) {
         for (long left = timeout.dividedBy(period); left > 0; left--) {
             double before = secondsOf(servers);
@@ -87,17 +84,42 @@ final class ProcessorTime {
         return seconds("self");
     }
 
+    /** The time of the threads of the JIT compilers; 0 for servers without a JVM. */
+    static double secondsOfCompilers(List<ServerProcess> servers) {
+        double sum = 0;
+        for (ServerProcess server : servers) {
+            try (Stream<Path> threads = Files.list(Path.of("/proc/" + server.pid(), "task"))) {
+                sum += threads.mapToDouble(ProcessorTime::secondsIfCompiler).sum();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return sum;
+    }
+
+    private static double secondsIfCompiler(Path thread) {
+        try {
+            String line = Files.readString(thread.resolve("stat"));
+            return line.contains("Compiler") ? sum(line, USER, SYSTEM) : 0;
+        } catch (IOException ended) {
+            return 0;
+        }
+    }
+
     private static double seconds(String process) {
         try {
             String line = Files.readString(Path.of("/proc", process, "stat"));
-            String[] values = line.substring(line.lastIndexOf(')') + 2).split(" ");
-            long ticks = 0;
-            for (int field : List.of(USER, SYSTEM, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN)) {
-                ticks += Long.parseLong(values[field - FIRST]);
-            }
-            return ticks / TICKS_PER_SECOND;
+            return sum(line, USER, SYSTEM, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static double sum(String line, int... fields) {
+        String[] values = line.substring(line.lastIndexOf(')') + 2).split(" ");
+        return IntStream.of(fields)
+                        .mapToLong(field -> Long.parseLong(values[field - FIRST]))
+                        .sum()
+                / TICKS_PER_SECOND;
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code rondo profile}: where nodes spend processor time and allocate memory under the load of {@link Bench}. */
+/** {@code rondo profile}: where nodes spend processor time and allocate memory under the load of redis-benchmark. */
 @Command(
         name = "profile",
         mixinStandardHelpOptions = true,

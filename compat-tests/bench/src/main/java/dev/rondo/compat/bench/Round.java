@@ -3,7 +3,6 @@ package dev.rondo.compat.bench;
 import dev.rondo.compat.testkit.Measurement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
 
 /**
  * Adds up the turns of one server in a round of a {@link Comparison}. Its processor time counts between its turns too,
@@ -13,16 +12,14 @@ final class Round {
     private static final double US_PER_S = 1e6;
 
     private final Contender server;
-    private final int requestsPerTurn;
-    private final Supplier<Measurement> run;
+    private final Workload turn;
     private final List<Measurement> turns = new ArrayList<>();
     private double serverSecondsBefore;
     private double loadSeconds;
 
     Round(Contender server, Workload turn) {
         this.server = server;
-        this.requestsPerTurn = turn.requests();
-        this.run = server.prepare(turn);
+        this.turn = turn;
     }
 
     void takeTurn() {
@@ -30,14 +27,14 @@ final class Round {
             serverSecondsBefore = ProcessorTime.secondsOf(server.processes());
         }
         double loadSecondsBefore = ProcessorTime.secondsOfLoad();
-        turns.add(run.get());
+        turns.add(server.measure(turn));
         loadSeconds += ProcessorTime.secondsOfLoad() - loadSecondsBefore;
     }
 
     /** Returns the result of all turns. Must be called right after the last one. */
     Contender.Result end() {
         double serverSeconds = ProcessorTime.secondsOf(server.processes()) - serverSecondsBefore;
-        double requests = (double) requestsPerTurn * turns.size();
+        double requests = (double) turn.requests() * turns.size();
         Measurement all = Measurement.combined(turns);
         return new Contender.Result(
                 all, serverSeconds / requests * US_PER_S, loadSeconds / requests * all.requestsPerSecond());

@@ -3,7 +3,7 @@ package dev.rondo.compat.bench;
 /**
  * One run of redis-benchmark.
  *
- * @param test the name of one of its tests, such as "SET"; or {@link PipelinedLoad#MIX}
+ * @param test the name of one of its tests, such as "SET"
  * @param depth requests in flight on each connection
  * @param clients the number of connections
  * @param dataBytes the size of a value

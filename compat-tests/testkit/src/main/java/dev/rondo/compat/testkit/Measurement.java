@@ -10,14 +10,16 @@ import java.util.stream.IntStream;
  * @param requestsPerSecond throughput
  * @param p50Ms median latency of a request, in milliseconds
  * @param p99Ms 99th percentile of the latency, in milliseconds
+ * @param maxMs the latency of the slowest request, in milliseconds
  */
-public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms) {
+public record Measurement(double requestsPerSecond, double p50Ms, double p99Ms, double maxMs) {
     /** Combines runs with equally many requests. The p50 is the mean of theirs, and the p99 is the worst. */
     public static Measurement combined(List<Measurement> runs) {
         return new Measurement(
                 1 / mean(runs, run -> 1 / run.requestsPerSecond),
                 mean(runs, Measurement::p50Ms),
-                runs.stream().mapToDouble(Measurement::p99Ms).max().orElseThrow());
+                runs.stream().mapToDouble(Measurement::p99Ms).max().orElseThrow(),
+                runs.stream().mapToDouble(Measurement::maxMs).max().orElseThrow());
     }
 
     private static double mean(List<Measurement> runs, ToDoubleFunction<Measurement> figure) {

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class RedisBenchmarkOutput {
     /** The latencies are: avg, min, p50, p95, p99, max. */
     private static final Pattern SUMMARY = Pattern.compile("throughput summary: (?<rate>[\\d.]+) requests per second"
-            + "[^:]*:[^.]*max(\\s+\\S+){2}\\s+(?<p50>\\S+)\\s+\\S+\\s+(?<p99>\\S+)");
+            + "[^:]*:[^.]*max(\\s+\\S+){2}\\s+(?<p50>\\S+)\\s+\\S+\\s+(?<p99>\\S+)\\s+(?<max>\\S+)");
 
     private static final Pattern PROGRESS = Pattern.compile("rps=\\S+ \\(overall: (\\S+)\\)");
 
@@ -35,7 +35,8 @@ final class RedisBenchmarkOutput {
                 return new Measurement(
                         requestsPerSecond(outputOfTest, Double.parseDouble(summary.group("rate"))),
                         Double.parseDouble(summary.group("p50")),
-                        Double.parseDouble(summary.group("p99")));
+                        Double.parseDouble(summary.group("p99")),
+                        Double.parseDouble(summary.group("max")));
             }
         }
         throw new IllegalStateException("redis-benchmark printed no result for " + test + ": " + output);

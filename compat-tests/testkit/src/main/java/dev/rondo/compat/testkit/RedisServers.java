@@ -21,7 +21,12 @@ public final class RedisServers {
     }
 
     public static ServerProcess plain(String... directives) {
-        return launch(directives).awaitPong();
+        return plainOf(Path.of("redis-server"), directives);
+    }
+
+    /** Like {@link #plain}, with another program, such as valkey-server. */
+    public static ServerProcess plainOf(Path program, String... directives) {
+        return launch(program, directives).awaitPong();
     }
 
     /** Starts a Redis Cluster of one node that owns all slots. It keeps serving if some slots are removed. */
@@ -29,7 +34,7 @@ public final class RedisServers {
         List<String> all =
                 new ArrayList<>(List.of("--cluster-enabled", "yes", "--cluster-require-full-coverage", "no"));
         all.addAll(List.of(directives));
-        ServerProcess server = launch(all.toArray(String[]::new)).awaitPong();
+        ServerProcess server = plain(all.toArray(String[]::new));
         try (RespConnection connection = server.connect()) {
             connection.command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
             Awaitility.await()
@@ -40,10 +45,10 @@ public final class RedisServers {
         return server;
     }
 
-    private static ServerProcess launch(String... directives) {
+    private static ServerProcess launch(Path program, String... directives) {
         int port = FreePorts.takeOne();
         Path folder = ServerProcess.newFolder("redis-" + port);
-        List<String> command = new ArrayList<>(List.of("redis-server", "--port", Integer.toString(port)));
+        List<String> command = new ArrayList<>(List.of(program.toString(), "--port", Integer.toString(port)));
         command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", folder.toString()));
         command.addAll(List.of(directives));
         return new ServerProcess("redis-server", port, folder, command).launch();

@@ -125,8 +125,8 @@ public final class RondoCluster implements AutoCloseable {
     }
 
     /** Like {@link #startWithGateways}, with the JVM flags of the launcher. For benchmarks. */
-    public static RondoCluster startWithGatewaysAsUsersDo(int size) {
-        return startWithSecondPorts(RondoNodes::launchAsUsersDo, "--gateway-port", size);
+    public static RondoCluster startWithGatewaysAsUsersDo(int size, String... directives) {
+        return startWithSecondPorts(RondoNodes::launchAsUsersDo, "--gateway-port", size, directives);
     }
 
     /** Like {@link #start}, with a replica port on each node. {@link #replicaPortOf} tells it. */

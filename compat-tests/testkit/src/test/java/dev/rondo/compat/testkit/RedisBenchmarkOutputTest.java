@@ -32,7 +32,7 @@ class RedisBenchmarkOutputTest {
     @Test
     void theSummaryOfOneThreadIsExact() {
         assertEquals(
-                new Measurement(100.5, 1.479, 9.911),
+                new Measurement(100.5, 1.479, 9.911, 19.119),
                 RedisBenchmarkOutput.parse(output(false, "100.50", "0.0", "120.0"), "SET"));
     }
 

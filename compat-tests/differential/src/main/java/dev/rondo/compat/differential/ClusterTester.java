@@ -69,6 +69,9 @@ public final class ClusterTester {
         for (long done = 0; done < episodes && differences.size() < maxDifferences; done += episodesPerLife) {
             playLife(seed + done, Math.min(episodes - done, episodesPerLife), maxDifferences);
         }
+        if (differences.isEmpty()) {
+            LeakCheck.flushAndCheck(cluster.nodes());
+        }
         return new DifferentialTester.Result(commands, differences, explained);
     }
 

@@ -51,8 +51,12 @@ class DifferentialIT {
 
     @AfterContainer
     static void stopServers() {
-        List.of(plainRedis, plainRondo, clusterOfOneRedis, clusterOfOneRondo, raftRondo)
-                .forEach(ServerProcess::close);
+        try {
+            LeakCheck.flushAndCheck(List.of(plainRondo, clusterOfOneRondo, raftRondo));
+        } finally {
+            List.of(plainRedis, plainRondo, clusterOfOneRedis, clusterOfOneRondo, raftRondo)
+                    .forEach(ServerProcess::close);
+        }
     }
 
     @Property(tries = EPISODES, shrinking = ShrinkingMode.OFF)

@@ -20,6 +20,7 @@ public final class RondoNodes {
             "-XX:TLABSize=128k",
             "-XX:TieredStopAtLevel=1",
             "-ea:dev.rondo...",
+            "-Drondo.move-records=" + Boolean.getBoolean("rondo.move-records"),
             "-XX:+PrintConcurrentLocks", // in thread dumps
             "-Djava.net.preferIPv4Stack=true");
 

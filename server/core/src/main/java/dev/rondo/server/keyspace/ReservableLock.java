@@ -21,8 +21,11 @@ public abstract sealed class ReservableLock permits Slot {
 
     ReservableLock() {}
 
-    /** Called before each unlock. The lock is released even if this fails. */
-    abstract void unlocking(boolean isOutermost);
+    /** Called before each unlock. The lock is released even if this fails. Returns the size of the changes. */
+    abstract long unlocking(boolean isOutermost);
+
+    /** Called after an unlock that has ended changes of this size. */
+    abstract void unlocked(long changedBytes);
 
     /** Called when a script has reserved the slot. */
     abstract void occupied();
@@ -44,10 +47,14 @@ public abstract sealed class ReservableLock permits Slot {
     }
 
     public void unlock() {
+        long changedBytes;
         try {
-            unlocking(lock.getHoldCount() == 1);
+            changedBytes = unlocking(lock.getHoldCount() == 1);
         } finally {
             lock.unlock();
+        }
+        if (changedBytes > 0) {
+            unlocked(changedBytes);
         }
     }
 

@@ -60,6 +60,7 @@ public final class Slot extends ReservableLock {
     private final MemoryUse memory;
     private final SlotIndexes contents;
     private long bytes; // of the entries
+    private long changedBytes; // added and removed since the slot was locked
     private long expiringBytes; // of the entries with an expiry
     private Map<String, byte[]> metadata = Map.of(); // the map never changes
 
@@ -104,15 +105,24 @@ public final class Slot extends ReservableLock {
 
     /** If keys with waiting clients were changed and their queues were not served, notifies one of these clients. */
     @Override
-    void unlocking(boolean isOutermost) {
+    long unlocking(boolean isOutermost) {
         assert contents.cover(this) : "slot " + index + " has something that regular tasks would not find";
         if (unpublishedSizes != 0 && isOutermost && !isOccupied()) {
             publishSize();
         }
         listeners.announceTouchedQueues();
-        if (isOutermost) {
-            reclaim();
+        if (!isOutermost) {
+            return 0;
         }
+        reclaim();
+        long changed = changedBytes;
+        changedBytes = 0;
+        return changed;
+    }
+
+    @Override
+    void unlocked(long changed) {
+        memory.slabs().keepPace(changed);
     }
 
     @Override
@@ -482,6 +492,7 @@ public final class Slot extends ReservableLock {
 
     /** Accounts for a change of the size of the entries. */
     void resized(Entry entry, long byBytes) {
+        changedBytes += byBytes >= 0 ? byBytes : Math.min(-byBytes, Slabs.MAX_LENGTH); // a key leaves only one gap
         resized(byBytes);
         if (entry.hasExpiry()) {
             resizedExpiring(byBytes);

@@ -1,5 +1,6 @@
 package dev.rondo.server.slab;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Frees sparse slabs: it asks the owners of their records to move them into the gaps of other slabs. So it copies less
- * than one byte for each byte that it frees. Several threads may compact at once. They must have locked no owner.
+ * than one byte for each byte that it frees. Several threads may compact at once.
  */
 public final class Compactor {
     /** A surplus of up to 1 MB is not worth any work. */
@@ -28,6 +29,7 @@ public final class Compactor {
     private final AtomicInteger turn = new AtomicInteger();
     private final AtomicLong announcedBytes = new AtomicLong();
     private final AtomicLong settledSlabs = new AtomicLong(); // SlabPool.taken at the last help
+    private final AtomicBoolean isRequested = new AtomicBoolean();
     private final LongAdder hits = new LongAdder();
     private final LongAdder misses = new LongAdder();
     private volatile Mover owners = handle -> false;
@@ -51,6 +53,16 @@ public final class Compactor {
     /** Whether there is work for a background task. */
     public boolean isDue() {
         return surplus.get() > IGNORED_SLABS + pool.active() / DUE_DIVISOR;
+    }
+
+    /** Asks the background task to free the whole surplus, however small. */
+    public void request() {
+        isRequested.set(true);
+    }
+
+    /** Whether {@link #request} was called since the last call of this method. */
+    public boolean takeRequest() {
+        return isRequested.getAndSet(false);
     }
 
     /** Whether writers must help. */
@@ -90,6 +102,8 @@ public final class Compactor {
                 stripe.flush(slab.sizeClass);
             }
             moveRecords(slab);
+        } catch (OutOfMemoryError e) {
+            misses.increment(); // others have taken the gaps meanwhile; the write that helps here must not fail
         } finally {
             isEmpty = slab.sizeClass.endDraining(slab);
         }
@@ -129,6 +143,17 @@ public final class Compactor {
             hits.add(moved);
         } while (moved > 0 && left > 0);
         misses.add(left);
+    }
+
+    /** Moves all records that are not in use. For tests of the owners. */
+    public void moveAll() {
+        for (Slab slab : pool.inUse()) {
+            for (int place = 0; place < slab.sizeClass.places; place++) {
+                if (slab.hasRecord(slab.handleAt(place)) && owners.tryMove(slab.handleAt(place))) {
+                    hits.increment();
+                }
+            }
+        }
     }
 
     /** The number of records that have moved. */

@@ -3,6 +3,8 @@ package dev.rondo.server.slab;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -98,6 +100,10 @@ final class SlabPool {
             empty.removeFirst();
         }
         unneeded = Math.min(unneeded, empty.size());
+    }
+
+    List<Slab> inUse() {
+        return Arrays.stream(slabs).filter(Objects::nonNull).toList();
     }
 
     /** The number of slabs in use. */

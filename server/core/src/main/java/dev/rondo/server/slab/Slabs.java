@@ -141,10 +141,10 @@ public final class Slabs {
     }
 
     /**
-     * Compacts if the background task is behind, and otherwise costs a few reads. Writers must call this before they
-     * lock an owner. The work is in proportion to the write, or to the slabs that were taken since the last call.
+     * Compacts if the background task is behind, and otherwise costs a few reads. Writers must call this after they
+     * have unlocked an owner. The work is in proportion to the change, or to the slabs taken since the last call.
      *
-     * @param bytes the size of the write; 0 if it is unknown
+     * @param bytes what the writer has added and removed
      */
     public void keepPace(long bytes) {
         compactor.keepPace(bytes);

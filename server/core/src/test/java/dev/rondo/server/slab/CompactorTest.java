@@ -15,7 +15,7 @@ class CompactorTest {
 
     private final Slabs slabs = new Slabs();
     private final Compactor compactor = slabs.compactor();
-    private final Records records = new Records(slabs, 0);
+    private final Owner records = new Owner(slabs, 0);
 
     CompactorTest() {
         slabs.moveWith(records);
@@ -34,7 +34,7 @@ class CompactorTest {
         }
         assertTrue(peakBytes < LIMIT_BYTES * 104 / 100 + (3 << 19), peakBytes + " bytes");
         records.shrinkTo(0);
-        Records.assertEmpty(slabs);
+        Owner.assertEmpty(slabs);
     }
 
     @Test
@@ -82,13 +82,13 @@ class CompactorTest {
         assertThrows(IllegalStateException.class, compactor::freeSlab);
 
         records.shrinkTo(0);
-        Records.assertEmpty(slabs);
+        Owner.assertEmpty(slabs);
     }
 
     @Test
     void recordsKeepTheirBytesWhileThreadsWriteSweepAndCompact() {
-        List<Records> owners = IntStream.range(0, 8)
-                .mapToObj(number -> new Records(slabs, number))
+        List<Owner> owners = IntStream.range(0, 8)
+                .mapToObj(number -> new Owner(slabs, number))
                 .toList();
         slabs.moveWith(handle ->
                 owners.get(Math.floorMod(slabs.owner(handle), owners.size())).tryMove(handle));
@@ -101,13 +101,13 @@ class CompactorTest {
 
         assertTrue(compactor.hits() > 0);
         owners.forEach(owner -> owner.shrinkTo(0));
-        Records.assertEmpty(slabs);
+        Owner.assertEmpty(slabs);
     }
 
-    private void churn(List<Records> owners, int seed) {
+    private void churn(List<Owner> owners, int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         for (int step = 0; step < Integer.getInteger("rondo.slab-steps", 15_000); step++) {
-            Records owner = owners.get(random.nextInt(owners.size()));
+            Owner owner = owners.get(random.nextInt(owners.size()));
             owner.lock.lock();
             try {
                 owner.add(Slabs.MAX_LENGTH >> (step / 500 % 6));

@@ -79,11 +79,11 @@ class SlabsTest {
     @Test
     void randomHistoryAgreesWithTheModel() {
         SplittableRandom random = new SplittableRandom(3);
-        Records keys = new Records(slabs, 5);
-        Records others = new Records(slabs, 6);
+        Owner keys = new Owner(slabs, 5);
+        Owner others = new Owner(slabs, 6);
         slabs.moveWith(handle -> keys.tryMove(handle) || others.tryMove(handle));
         for (int step = 0; step < 1500; step++) {
-            Records owner = random.nextBoolean() ? keys : others;
+            Owner owner = random.nextBoolean() ? keys : others;
             int most = Slabs.MAX_LENGTH >> random.nextInt(8);
             switch (random.nextInt(8)) {
                 case 0 -> owner.shrinkTo(random.nextLong(owner.bytes() + 1));
@@ -99,6 +99,6 @@ class SlabsTest {
         assertTrue(slabs.compactor().hits() > 0);
         keys.shrinkTo(0);
         others.shrinkTo(0);
-        Records.assertEmpty(slabs);
+        Owner.assertEmpty(slabs);
     }
 }

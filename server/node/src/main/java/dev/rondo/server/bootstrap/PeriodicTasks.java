@@ -19,6 +19,7 @@ import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Expirer;
+import dev.rondo.server.keyspace.Reclaimer;
 import dev.rondo.server.metrics.node.NodeInfo;
 import dev.rondo.server.persistence.Storage;
 import java.nio.file.Path;
@@ -33,6 +34,8 @@ final class PeriodicTasks {
     private static final int DISK_CHECK_MS = 5000;
     /** Maximum duration of one round of background eviction. */
     private static final long EVICTION_NS = TimeUnit.MILLISECONDS.toNanos(25);
+    /** The same for freeing and compacting slabs. */
+    private static final long RECLAIM_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private final Node node;
     private final Config config;
@@ -105,6 +108,8 @@ final class PeriodicTasks {
                 }
             });
         }
+        Reclaimer reclaimer = new Reclaimer(node.databases().memory(), System::nanoTime);
+        housekeeping.every(TICK_MS, () -> reclaimer.run(RECLAIM_NS));
         Expirer expirer = new Expirer(
                 node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
         housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));

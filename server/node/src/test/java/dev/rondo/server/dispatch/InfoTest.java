@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,6 +11,7 @@ import dev.rondo.server.WireClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +112,36 @@ class InfoTest {
         assertTrue(
                 info.get("Keyspace").get("db0").matches("keys=2,expires=1,avg_ttl=\\d+"),
                 info.get("Keyspace").get("db0"));
+    }
+
+    @Test
+    void memoryFiguresAddUpAndFollowAPurge() {
+        client.call("EVAL", "for i = 1, 400 do redis.call('SET', i, ARGV[1]) end", "0", "x".repeat(4000));
+        client.call("EVAL", "for i = 1, 400, 2 do redis.call('DEL', i) end", "0");
+        Map<String, String> memory = info("memory").get("Memory");
+        assertEquals(
+                Long.parseLong(memory.get("used_memory_rss")),
+                Stream.of("used_memory", "allocator_frag_bytes", "allocator_rss_bytes", "rss_overhead_bytes")
+                        .map(memory::get)
+                        .mapToLong(Long::parseLong)
+                        .sum());
+        assertTrue(memoryFigure("allocator_frag_bytes") > 200 * 4000);
+        assertEquals(
+                memoryFigure("slab_record_bytes") / 200.0,
+                (Long) requireNonNull(client.call("MEMORY", "USAGE", "2")),
+                32);
+
+        client.call("MEMORY", "PURGE");
+        await().until(() -> memoryFigure("allocator_frag_bytes") < 100_000 && memoryFigure("allocator_rss_bytes") == 0);
+        assertTrue(Long.parseLong(info("stats").get("Stats").get("active_defrag_hits")) > 0);
+
+        client.call("FLUSHALL");
+        client.call("MEMORY", "PURGE");
+        await().until(() -> memoryFigure("slab_total_bytes") == 0);
+    }
+
+    private long memoryFigure(String name) {
+        return Long.parseLong(info("memory").get("Memory").get(name));
     }
 
     /** The exporter of Prometheus, the Datadog agent and Telegraf read them. */
@@ -280,6 +312,6 @@ class InfoTest {
         client.call("MSET", "a", "1", "b", "1");
         client.call("FLUSHALL", "ASYNC");
         assertEquals("3", field("memory", "lazyfreed_objects"));
-        assertEquals("0", field("memory", "lazyfree_pending_objects"));
+        await().until(() -> memoryFigure("lazyfree_pending_objects") == 0);
     }
 }

@@ -232,6 +232,7 @@ public final class ConfigCommands {
         node.errorStats().reset();
         node.observers().load().resetSlots();
         node.databases().memory().resetExceeded();
+        node.databases().memory().slabs().compactor().resetStats();
         node.storage().snapshots().resetStarts();
         node.storage().aof().rewrites().resetStarts();
         parts.network().reset();

@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.dispatch.AllocatorStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.encoding.ScoreText;
@@ -18,27 +19,26 @@ import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.metrics.ProcessFacts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import dev.rondo.server.slab.Slabs;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryMXBean;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 import java.util.Locale;
 
-/**
- * MEMORY: the memory use of keys and of the JVM. Where Redis reports on its allocator, Rondo reports on the heap and
- * the garbage collector.
- */
+/** MEMORY: the memory use of keys, of the slabs that hold them, and of the JVM. */
 public final class MemoryCommands {
     private static final String MEMORY = "memory";
     private static final String[] ON_ALL_SHARDS = {
         "nondeterministic_output", "request_policy:all_shards", "response_policy:special"
     };
-    /** Above this fraction of the heap, the garbage collector has little room to work. */
-    private static final double FULL = 0.85;
+    /** Gaps are worth a word if they exceed both this and a tenth of the memory in use. */
+    private static final long NOTABLE_GAP_BYTES = 16 << 20;
 
     private final NodeParts parts;
 
@@ -57,7 +57,7 @@ public final class MemoryCommands {
                         subcommand(MEMORY, "malloc-stats", 2)
                                 .tips(ON_ALL_SHARDS)
                                 .routing(Routing.ONE_NODE)
-                                .runs(call -> call.reply().verbatim("txt", Ascii.bytes(pools()))),
+                                .runs(call -> call.reply().verbatim("txt", Ascii.bytes(pools(call)))),
                         subcommand(MEMORY, "purge", 2)
                                 .tips("request_policy:all_shards", "response_policy:all_succeeded")
                                 .routing(Routing.ONE_NODE)
@@ -80,9 +80,9 @@ public final class MemoryCommands {
                 "DOCTOR",
                 "Say what is wrong with memory, if anything.",
                 "MALLOC-STATS",
-                "Show the JVM's memory pools and collectors.",
+                "Show the slabs, and the JVM's memory pools and collectors.",
                 "PURGE",
-                "Collect garbage in the background, and give free memory back to the system.",
+                "Compact memory in the background, and give what is free back to the system.",
                 "STATS",
                 "Show what memory is used for.",
                 "USAGE <key> [SAMPLES <count>]",
@@ -90,7 +90,7 @@ public final class MemoryCommands {
     }
 
     private void purge(Call call) {
-        call.databases().memory().requestPurge();
+        call.databases().memory().slabs().compactor().request();
         call.reply().ok();
     }
 
@@ -118,27 +118,28 @@ public final class MemoryCommands {
     }
 
     private void doctor(Call call) {
-        MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        MemoryUse memory = call.databases().memory();
+        AllocatorStats allocator = AllocatorStats.of(MemoryStats.of(parts.node().get()), memory);
         String finding = "Nothing is wrong with the memory of this node.\n";
         if (keys() == 0) {
             finding = "This node holds no keys, so there is nothing to look into.\n";
-        } else if (call.databases().memory().isOver()) {
-            finding =
-                    "More memory is in use than maxmemory allows, and the policy of evictions finds nothing to remove,"
-                            + " or has not come to it yet.\n";
-        } else if (heap.getUsed() > FULL * heap.getMax()) {
-            finding = String.format(
-                    Locale.ROOT,
-                    "The heap is nearly full: %d of %d MB are in use. Some of that may be garbage, but if it stays so,"
-                            + " give the JVM more by -Xmx.%n",
-                    heap.getUsed() >> 20,
-                    heap.getMax() >> 20);
+        } else if (memory.isFull()) {
+            finding = "The data has reached the limit of " + (memory.limitBytes() >> 20)
+                    + " MB, and maxmemory-policy finds nothing to evict. Delete keys, or give the node more memory.\n";
+        } else if (memory.isOverfull()) {
+            finding = "The data exceeds the limit, and eviction has not caught up yet.\n";
+        } else if (allocator.gapBytes() > Math.max(NOTABLE_GAP_BYTES, allocator.allocated() / 10)) {
+            finding = "Removed keys have left gaps of " + (allocator.gapBytes() >> 20)
+                    + " MB. The node closes them in the background. A snapshot or a backup can delay that.\n";
         }
         call.reply().verbatim("txt", Ascii.bytes(finding));
     }
 
-    private static String pools() {
-        StringBuilder text = new StringBuilder("Memory is managed by the JVM. Bytes used, committed and at most:\n");
+    private static String pools(Call call) {
+        Slabs slabs = call.databases().memory().slabs();
+        StringBuilder text = new StringBuilder("Slabs. Bytes of records, of the slabs in use, and of all slabs:\n");
+        text.append(slabs.liveBytes() + ", " + slabs.activeBytes() + ", " + slabs.residentBytes() + "\n");
+        text.append("The pools of the JVM. Bytes used, committed and at most:\n");
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             MemoryUsage usage = pool.getUsage();
             text.append(String.format(
@@ -195,11 +196,9 @@ public final class MemoryCommands {
     }
 
     private void stats(Call call) {
-        MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        MemoryUsage heap = memory.getHeapMemoryUsage();
-        long inHeap = heap.getUsed();
-        long resident = heap.getCommitted() + memory.getNonHeapMemoryUsage().getCommitted();
         MemoryStats stats = MemoryStats.of(parts.node().get());
+        AllocatorStats allocator = AllocatorStats.of(stats, call.databases().memory());
+        long processBytes = ProcessFacts.residentBytes();
         long used = stats.used();
         long keys = keys();
         long peak = Math.max(used, call.databases().memory().peakBytes());
@@ -225,17 +224,17 @@ public final class MemoryCommands {
                 .number("dataset.bytes", stats.dataset())
                 .percentage("dataset.percentage", stats.dataset(), used)
                 .percentage("peak.percentage", used, peak)
-                .number("allocator.allocated", inHeap)
-                .number("allocator.active", heap.getCommitted())
-                .number("allocator.resident", resident)
-                .ratio("allocator-fragmentation.ratio", heap.getCommitted(), inHeap)
-                .number("allocator-fragmentation.bytes", heap.getCommitted() - inHeap)
-                .ratio("allocator-rss.ratio", resident, heap.getCommitted())
-                .number("allocator-rss.bytes", resident - heap.getCommitted())
-                .ratio("rss-overhead.ratio", resident, resident)
-                .number("rss-overhead.bytes", 0)
-                .ratio("fragmentation", resident, inHeap)
-                .number("fragmentation.bytes", resident - inHeap);
+                .number("allocator.allocated", allocator.allocated())
+                .number("allocator.active", allocator.active())
+                .number("allocator.resident", allocator.resident())
+                .ratio("allocator-fragmentation.ratio", allocator.active(), allocator.allocated())
+                .number("allocator-fragmentation.bytes", allocator.gapBytes())
+                .ratio("allocator-rss.ratio", allocator.resident(), allocator.active())
+                .number("allocator-rss.bytes", allocator.idleBytes())
+                .ratio("rss-overhead.ratio", processBytes, allocator.resident())
+                .number("rss-overhead.bytes", processBytes - allocator.resident())
+                .ratio("fragmentation", processBytes, used)
+                .number("fragmentation.bytes", processBytes - used);
         reply.mapAt(mark, fields.count);
     }
 

@@ -6,6 +6,7 @@ import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Percentiles;
+import dev.rondo.server.dispatch.AllocatorStats;
 import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
@@ -31,6 +32,8 @@ import dev.rondo.server.persistence.aof.AofRewrites;
 import dev.rondo.server.persistence.snapshot.Snapshots;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Kind;
+import dev.rondo.server.slab.Compactor;
+import dev.rondo.server.slab.Slabs;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -255,16 +258,32 @@ public final class NodeInfo {
                 .field("evicted_scripts", scripts.cache().evicted())
                 .field("number_of_functions", scripts.functions().functionCount())
                 .field("number_of_libraries", scripts.functions().all().size())
-                .field("mem_fragmentation_ratio", (double) resident / heap, 2)
-                .field("mem_fragmentation_bytes", resident - heap)
                 .field("mem_not_counted_for_evict", stats.used() - Math.min(stats.used(), memory.storedBytes()))
                 .field("mem_clients_normal", stats.clients())
                 .field("mem_replication_backlog", 0)
                 .field("mem_aof_buffer", node.get().storage().aof().unwrittenBytes())
-                .field("mem_allocator", "jvm")
-                .field("active_defrag_running", 0)
-                .field("lazyfree_pending_objects", 0)
+                .field("lazyfree_pending_objects", memory.lazyFree().pendingKeys())
                 .field("lazyfreed_objects", commandStats().sum(shard -> shard.lazilyFreed));
+        allocator(text, AllocatorStats.of(stats, memory), memory.slabs(), resident);
+    }
+
+    private static void allocator(InfoText text, AllocatorStats stats, Slabs slabs, long processBytes) {
+        text.field("mem_allocator", "rondo-slabs")
+                .field("allocator_allocated", stats.allocated())
+                .field("allocator_active", stats.active())
+                .field("allocator_resident", stats.resident());
+        excess(text, "allocator_frag", stats.active(), stats.allocated());
+        excess(text, "allocator_rss", stats.resident(), stats.active());
+        excess(text, "rss_overhead", processBytes, stats.resident());
+        excess(text, "mem_fragmentation", processBytes, stats.allocated());
+        text.field("slab_record_bytes", slabs.liveBytes())
+                .field("slab_total_bytes", slabs.residentBytes())
+                .field("active_defrag_running", slabs.compactor().isDue());
+    }
+
+    private static void excess(InfoText text, String name, long bytes, long baseBytes) {
+        text.field(name + "_ratio", (double) bytes / Math.max(1, baseBytes), 2)
+                .field(name + "_bytes", bytes - baseBytes);
     }
 
     private static String percent(long part, long whole) {
@@ -338,6 +357,7 @@ public final class NodeInfo {
         CommandStats stats = commandStats();
         TrackingTable tracking = node.get().databases().tracking();
         MemoryUse memory = node.get().databases().memory();
+        Compactor compactor = node.get().databases().memory().slabs().compactor();
         text.field("total_connections_received", network.connectionsReceived.sum())
                 .field("total_commands_processed", stats.sum(shard -> shard.processed))
                 .field("instantaneous_ops_per_sec", Math.round(commands.mean()))
@@ -363,10 +383,10 @@ public final class NodeInfo {
                 .field("total_forks", 0)
                 .field("migrate_cached_sockets", network.idleMigrateConnections.sum())
                 .field("slave_expires_tracked_keys", 0)
-                .field("active_defrag_hits", 0)
-                .field("active_defrag_misses", 0)
-                .field("active_defrag_key_hits", 0)
-                .field("active_defrag_key_misses", 0)
+                .field("active_defrag_hits", compactor.hits())
+                .field("active_defrag_misses", compactor.misses())
+                .field("active_defrag_key_hits", compactor.hits())
+                .field("active_defrag_key_misses", compactor.misses())
                 .field("tracking_total_keys", tracking.keys())
                 .field("tracking_total_items", tracking.items())
                 .field("tracking_total_prefixes", tracking.prefixes())

@@ -6,6 +6,7 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandStats.Shard;
 import dev.rondo.server.command.LatencyHistogram;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.dispatch.AllocatorStats;
 import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
@@ -124,6 +125,7 @@ public final class NodeMetrics {
     private void memory(Metrics metrics) {
         MemoryUse use = node.databases().memory();
         MemoryStats memory = MemoryStats.of(node);
+        AllocatorStats allocator = AllocatorStats.of(memory, use);
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
                 .gauge("rondo_memory_stored_bytes", "The data that counts for the limit", use.storedBytes())
                 .gauge("rondo_memory_limit_bytes", "maxmemory, or what the heap can hold", use.limitBytes())
@@ -134,7 +136,13 @@ public final class NodeMetrics {
                         use.syncBudget().refusals())
                 .gauge("rondo_memory_max_bytes", "The directive maxmemory; 0 = no limit", config.get(Config.MAX_MEMORY))
                 .gauge("rondo_memory_data_bytes", "Memory of keys and values, with copies", memory.data())
-                .gauge("rondo_memory_clients_bytes", "Memory of clients and their buffers", memory.clients());
+                .gauge("rondo_memory_clients_bytes", "Memory of clients and their buffers", memory.clients())
+                .gauge("rondo_memory_fragmented_bytes", "Gaps between keys in slabs", allocator.gapBytes())
+                .gauge("rondo_memory_idle_bytes", "Empty slabs and chunks, kept for new values", allocator.idleBytes())
+                .counter(
+                        "rondo_memory_moved_keys",
+                        "Keys that compaction has moved",
+                        use.slabs().compactor().hits());
     }
 
     private void keys(Metrics metrics) {

@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.ReentrantLock;
 
 /** An owner of records, and the model of what they must contain. Guarded by its lock if threads share it. */
-final class Records implements Mover {
+final class Owner implements Mover {
     private static final byte[] NOISE = new byte[2 * Slabs.MAX_LENGTH];
 
     static {
@@ -32,7 +32,7 @@ final class Records implements Mover {
     private final Map<Long, Expected> byHandle = new HashMap<>();
     private long bytes;
 
-    Records(Slabs slabs, int number) {
+    Owner(Slabs slabs, int number) {
         this.slabs = slabs;
         this.number = number;
         this.random = new SplittableRandom(number);

@@ -173,6 +173,22 @@ class ArchitectureTest {
             .callMethod(Entry.class, "key")
             .because("a stored key includes its database; Entry.name is for replies and effects");
 
+    /** Claims lives for one command, and a slot drops its UnpackedEntries when it is unlocked. */
+    @ArchTest
+    static final ArchRule noFieldKeepsAnEntry = noFields()
+            .that()
+            .areDeclaredInClassesThat()
+            .haveNameNotMatching(".*\\.(Claims|UnpackedEntries)")
+            .and()
+            .areNotStatic()
+            .should(ArchConditions.be(DescribedPredicate.describe("a place for entries", ArchitectureTest::keepsEntries)))
+            .because("an entry is valid only while its slot is locked; keep its key instead");
+
+    private static boolean keepsEntries(JavaField field) {
+        return !field.getRawType().getPackageName().equals("java.util.function")
+                && field.getType().getAllInvolvedRawTypes().stream().anyMatch(type -> type.isEquivalentTo(Entry.class));
+    }
+
     /** Anybody can open connections without end. The listener logs only when the node stops. */
     @ArchTest
     static final ArchRule connectionsCantFillTheLog = noClasses()

@@ -1,5 +1,6 @@
 package dev.rondo.server.replication;
 
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -507,6 +508,11 @@ public final class Replication implements SlotHistory, AutoCloseable {
     public long backlog(NodeId peer) {
         PeerStream stream = streams.present(peer);
         return stream == null ? 0 : stream.backlog();
+    }
+
+    /** Keeps the streams within half of the free heap. Their own limit can be more than a full node has left. */
+    public void limitStreams(MemoryUse memory) {
+        streams.fitInto(memory.clientLimitBytes() / 2);
     }
 
     /** Number of streams that broke because a peer did not keep up or was unreachable. */

@@ -175,8 +175,7 @@ public final class PeerStream implements AutoCloseable {
             largestEnd = appended;
         }
         if (appended - acknowledged - largest > limitBytes) {
-            overflowed = true;
-            full.clear();
+overflow();
             return appended;
         }
         int from = 0;
@@ -190,6 +189,19 @@ public final class PeerStream implements AutoCloseable {
             from += part;
         }
         return appended;
+    }
+
+    /** The memory of the records that wait here or are {@linkplain #heldBytes held}, without the largest one. */
+    synchronized long waitingBytes() {
+        long queuedBytes = (long) full.size() * settings.messageBytes() - (acknowledged < largestEnd ? largest : 0);
+        return closed || overflowed ? 0 : Math.max(0, queuedBytes) + heldBytes();
+    }
+
+    /** Drops the waiting records. The sender then breaks the stream. */
+    synchronized void overflow() {
+        overflowed = true;
+        full.clear();
+wake();
     }
 
     /** Replaces the tail with an empty array. One that was used before is still in the processor's cache. */
@@ -370,7 +382,7 @@ public final class PeerStream implements AutoCloseable {
             }
         }
         if (isTooSlow) {
-            breakOff("it did not keep up: more than " + limitBytes + " bytes waited");
+            breakOff("it did not keep up: " + backlog() + " bytes waited");
             return true;
         } else if (message == null) {
             return probe(needed);

@@ -139,6 +139,27 @@ public final class Streams implements AutoCloseable {
         openMissing();
     }
 
+    /**
+     * Breaks the longest stream if all together keep more than this in memory, unless one window can take its backlog.
+     * Must be called regularly.
+     */
+    public void fitInto(long maxBytes) {
+        long sumBytes = 0;
+        long mostBytes = 0;
+        PeerStream longest = null;
+        for (PeerStream stream : byPeer.values()) {
+            long bytes = stream.waitingBytes();
+            sumBytes += bytes;
+            if (bytes > mostBytes) {
+                mostBytes = bytes;
+                longest = stream;
+            }
+        }
+        if (longest != null && sumBytes > maxBytes && mostBytes > settings.unacknowledgedBytes()) {
+            longest.overflow();
+        }
+    }
+
     /** Opens the missing streams to reachable peers. */
     public void openMissing() {
         reachable.keySet().forEach(this::to);

@@ -259,6 +259,21 @@ class MigrateCommandTest {
     }
 
     @Test
+    void aKeyOfTheSameNameAndAgeThatSwapdbBringsStays() throws IOException {
+        try (SlowTarget target = new SlowTarget()) {
+            List.of("MULTI", "SELECT 1", "SET twin other", "SELECT 0", "SET twin sent", "EXEC").forEach(this::call);
+            client.send("MIGRATE", "127.0.0.1", "" + target.port(), "twin", "0", "10000");
+            target.awaitRequest("SELECT");
+            target.reply("+OK\r\n");
+            target.awaitRequest("twin");
+            assertEquals("OK", source.connect().call("SWAPDB", "0", "1"));
+            target.reply("+OK\r\n");
+            assertTrue(client.read().toString().contains("1 of the keys were written to"));
+            assertEquals("other", call("GET twin"));
+        }
+    }
+
+    @Test
     void whatTheTargetDidNotConfirmStays() throws IOException {
         try (SlowTarget target = new SlowTarget()) {
             call("MSET a 1 b 1 c 1");

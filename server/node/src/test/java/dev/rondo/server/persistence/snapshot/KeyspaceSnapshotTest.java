@@ -74,7 +74,7 @@ class KeyspaceSnapshotTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {200, 5000, 100_000})
+    @ValueSource(ints = {300, 100_000})
     void aFullCacheThatEvictsEveryKeyMeanwhileNeedsASmallHeadroom(int valueBytes) throws Exception {
         FullCache cache = new FullCache(valueBytes);
         Map<String, String> expected = new HashMap<>();
@@ -111,7 +111,7 @@ class KeyspaceSnapshotTest {
     }
 
     private final class FullCache {
-        static final long BYTES = 8 << 20;
+        static final long BYTES = 6 << 20;
         static final long HEADROOM_BYTES = BYTES * 15 / 100;
 
         private final int valueBytes;

@@ -181,7 +181,8 @@ class ArchitectureTest {
             .haveNameNotMatching(".*\\.(Claims|UnpackedEntries)")
             .and()
             .areNotStatic()
-            .should(ArchConditions.be(DescribedPredicate.describe("a place for entries", ArchitectureTest::keepsEntries)))
+            .should(ArchConditions.be(
+                    DescribedPredicate.describe("a place for entries", ArchitectureTest::keepsEntries)))
             .because("an entry is valid only while its slot is locked; keep its key instead");
 
     private static boolean keepsEntries(JavaField field) {

@@ -94,7 +94,8 @@ final class PeriodicTasks {
         });
         if (cluster != null && config.form() == Form.SHARDED) {
             cluster.renewAllowances(housekeeping::every);
-housekeeping.every(TICK_MS, () -> cluster.replication().limitStreams(node.databases().memory()));
+            housekeeping.every(TICK_MS, () -> cluster.replication()
+                    .limitStreams(node.databases().memory()));
             DiskWatch diskWatch = cluster.diskWatch();
             housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), System.nanoTime()));
             DiskCapacity disk = cluster.diskCapacity();

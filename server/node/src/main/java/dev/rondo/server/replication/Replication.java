@@ -1,6 +1,5 @@
 package dev.rondo.server.replication;
 
-import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -11,6 +10,7 @@ import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.ReplicationProtos.Acknowledgement;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;

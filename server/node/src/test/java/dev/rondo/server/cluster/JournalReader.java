@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
+import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
@@ -53,7 +54,7 @@ public final class JournalReader implements Journal {
     }
 
     private static void take(Slot copy, Entry entry) {
-        Entry taken = copy.add(entry.key(), entry.value());
+        Entry taken = copy.add(entry.key(), DataType.copy(entry.value()));
         copy.setExpiry(taken, entry.expireAtMs());
         copy.setVersion(taken, entry.version());
     }

@@ -142,10 +142,11 @@ public final class SimulatedCommands {
             }
             case "RENAME", "MOVE" -> {
                 Entry source = slot.find(command[1]);
+                byte[] value = source == null ? null : Ascii.bytes(text(source)); // a removal frees the chunks
                 if (source != null) {
                     slot.remove(command[1], version);
                     slot.listeners().touched(command[1]);
-                    Entry target = set(slot, version, command[2], Ascii.bytes(text(source)));
+                    Entry target = set(slot, version, command[2], value);
                     slot.setExpiry(target, source.expireAtMs());
                 }
             }

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class Aof implements AofJournal.Target {
     private static final Logger log = LoggerFactory.getLogger(Aof.class);
     /** Bytes of effects that may wait for the disk before writes are held back. */
-    private static final long MAX_UNWRITTEN_BYTES = Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
+    private static final long MAX_UNWRITTEN_BYTES =
+            Math.min(64L << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final AofFailure NOT_STARTED = new AofFailure("its first base file could not be written", true);

@@ -175,7 +175,7 @@ public final class PeerStream implements AutoCloseable {
             largestEnd = appended;
         }
         if (appended - acknowledged - largest > limitBytes) {
-overflow();
+            overflow();
             return appended;
         }
         int from = 0;
@@ -201,7 +201,7 @@ overflow();
     synchronized void overflow() {
         overflowed = true;
         full.clear();
-wake();
+        wake();
     }
 
     /** Replaces the tail with an empty array. One that was used before is still in the processor's cache. */

@@ -261,7 +261,8 @@ class MigrateCommandTest {
     @Test
     void aKeyOfTheSameNameAndAgeThatSwapdbBringsStays() throws IOException {
         try (SlowTarget target = new SlowTarget()) {
-            List.of("MULTI", "SELECT 1", "SET twin other", "SELECT 0", "SET twin sent", "EXEC").forEach(this::call);
+            List.of("MULTI", "SELECT 1", "SET twin other", "SELECT 0", "SET twin sent", "EXEC")
+                    .forEach(this::call);
             client.send("MIGRATE", "127.0.0.1", "" + target.port(), "twin", "0", "10000");
             target.awaitRequest("SELECT");
             target.reply("+OK\r\n");

@@ -23,7 +23,13 @@ class StreamsTest {
         public void sendControl(NodeId to, ReplicationControl message) {}
     }
 
-    private final Streams streams = new Streams(new StreamSettings((name, loop) -> () -> {}, () -> 0, 4 * KB, 16 * KB, 0), new Silent(), 1, () -> 0, stream -> {}, stream -> {});
+    private final Streams streams = new Streams(
+            new StreamSettings((name, loop) -> () -> {}, () -> 0, 4 * KB, 16 * KB, 0),
+            new Silent(),
+            1,
+            () -> 0,
+            stream -> {},
+            stream -> {});
 
     @Test
     void theLongestStreamIsDroppedWhenAllTogetherTakeTooMuch() {

@@ -24,7 +24,9 @@ public record RaftLogBudget(long totalBytes) {
         return new RaftLogBudget(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     }
 
-    /** The budget of a node with this maxmemory, which may be 0. Such a node is meant to use only a part of its heap. */
+    /**
+     * The budget of a node with this maxmemory, which may be 0. Such a node is meant to use only a part of its heap.
+     */
     RaftLogBudget forMaxmemory(long maxBytes) {
         long bytes = Math.max(MIN_BYTES, Sizing.heapFor(maxBytes) / HEAP_DIVISOR);
         return maxBytes > 0 && bytes < totalBytes ? new RaftLogBudget(bytes) : this;

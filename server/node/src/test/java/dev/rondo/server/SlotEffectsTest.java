@@ -4,11 +4,20 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.TypeDefinition;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.datatype.ModuleCodec;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.datatype.ValueCodec;
+import dev.rondo.server.datatype.ValueDigest;
+import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Set;
@@ -29,10 +38,45 @@ class SlotEffectsTest {
 
     private final List<String> batches = new CopyOnWriteArrayList<>();
     private final PlainNode node = PlainNode.with(
-            TestHooks.NONE.withCommits(
-                    mode -> CommitMode.async((effects, nowMs) -> batches.add(text(effects)), slot -> 0, mode.rules())),
-            PlainNode.clusterOfOne("proto-max-bulk-len", Integer.toString(Integer.MAX_VALUE - 64)));
+            TestHooks.NONE
+                    .withType(Faulty.TYPE)
+                    .withCommits(mode ->
+                            CommitMode.async((effects, nowMs) -> batches.add(text(effects)), slot -> 0, mode.rules())),
+            PlainNode.clusterOfOne());
     private final WireClient client = node.connect();
+
+    /** Has no values, only a command that runs out of memory. */
+    private enum Faulty implements TypeDefinition<Value> {
+        TYPE;
+
+        @Override
+        public String redisName() {
+            return "faulty";
+        }
+
+        @Override
+        public ValueCodec<Value> codec() {
+            return new ModuleCodec<>(new ModuleId("faulty-ty", 1), (value, out) -> fail(), in -> fail());
+        }
+
+        @Override
+        public void digest(Value value, ValueDigest digest) {}
+
+        @Override
+        public List<CommandSpec> commands() {
+            return List.of(CommandSpec.command("faulty.write", 2)
+                    .flags(Flag.WRITE)
+                    .keys(1, 1, 1, "RW", "update")
+                    .runs(call -> {
+                        throw new OutOfMemoryError("of a test");
+                    }));
+        }
+
+        @Override
+        public List<String> docGroups() {
+            return List.of();
+        }
+    }
 
     @AfterEach
     void stop() {
@@ -125,8 +169,7 @@ class SlotEffectsTest {
     void aCommandThatBreaksOffLeavesItsSlotToBeCompared() {
         call("MULTI");
         call("INCR c");
-        // The heap of 2 GB has room for this, so the command begins. But none of its generations is large enough.
-        call("SETRANGE c 1500000000 x");
+        call("FAULTY.WRITE c");
         call("INCR c");
         List<?> replies = assertInstanceOf(List.class, call("EXEC"));
         assertEquals(1L, replies.get(0));

@@ -349,8 +349,20 @@ public final class MemoryUse implements MemoryBudget {
             if (before + bytes > clientLimitBytes() - clientBytes.getAsLong() - snapshotBudget.keptBytes()) {
                 return false;
             } else if (reservedBytes.compareAndSet(before, before + bytes)) {
+                freeFlushedFor(before + bytes);
                 return true;
             }
+        }
+    }
+
+    /**
+     * Frees all flushed keys now, if their slabs leave no room for so many more bytes of heap. They no longer count as
+     * data, but only records can use their space.
+     */
+    void freeFlushedFor(long bytes) {
+        if (lazyFree.pendingKeys() > 0 && bytes + slabs.residentBytes() > freeBytes()) {
+            lazyFree.run(Long.MAX_VALUE);
+            slabs.releaseEmpty();
         }
     }
 

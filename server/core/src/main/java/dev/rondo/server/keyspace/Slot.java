@@ -461,6 +461,9 @@ public final class Slot extends ReservableLock {
         }
         if (growth > 0) {
             memory.lazyFree().keepPace(growth);
+            if (entry.unpacked() != null && !entry.mayPack()) {
+                memory.freeFlushedFor(growth);
+            }
         }
     }
 

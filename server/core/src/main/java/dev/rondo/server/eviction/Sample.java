@@ -3,10 +3,10 @@ package dev.rondo.server.eviction;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionRules;
+import dev.rondo.server.keyspace.RecordHeaders;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.random.RandomGenerator;
@@ -31,11 +31,7 @@ final class Sample {
     private final RandomGenerator random;
     private final Hand hand;
     private final Slot[] slots = new Slot[CAPACITY];
-    private final int[] hashes = new int[CAPACITY];
-    private final int[] marks = new int[CAPACITY];
-    private final long[] expiriesMs = new long[CAPACITY];
-    private final Consumer<Entry> adder = this::add;
-    private int size;
+    private final RecordHeaders headers = new RecordHeaders(CAPACITY);
     private boolean onlyVolatile;
     private long advancedAtMs;
 
@@ -51,8 +47,8 @@ final class Sample {
             hand.skipArc();
         }
         onlyVolatile = volatileKeys;
-        boolean wasEmpty = size == 0;
-        size = 0;
+        boolean wasEmpty = size() == 0;
+        headers.clear();
         if (!fill(isWanted)) {
             // Other slots will be wanted in a moment. So an arc has all of them, unless the wanted ones are rare.
             hand.advance(onlyVolatile, wasEmpty ? isWanted : any -> true);
@@ -63,7 +59,7 @@ final class Sample {
 
     /** Returns false if the arc has ended too early. */
     private boolean fill(IntPredicate isWanted) {
-        for (int visits = 0; size < WANTED_KEYS && visits < WANTED_KEYS; ) {
+        for (int visits = 0; size() < WANTED_KEYS && visits < WANTED_KEYS; ) {
             Hand.Part part = hand.next();
             if (part == null) {
                 return false;
@@ -82,20 +78,12 @@ final class Sample {
         }
         try {
             if (mayChange(slot) && !part.isOutgrown()) {
-                int first = size;
-                slot.forEachInPart(part.index(), part.count(), adder);
-                Arrays.fill(slots, first, size, slot);
+                int first = size();
+                headers.addPart(slot, part.index(), part.count(), onlyVolatile);
+                Arrays.fill(slots, first, size(), slot);
             }
         } finally {
             slot.unlock();
-        }
-    }
-
-    private void add(Entry entry) {
-        if (size < CAPACITY && (!onlyVolatile || entry.hasExpiry())) {
-            hashes[size] = entry.hash();
-            marks[size] = entry.useMark();
-            expiriesMs[size++] = entry.expireAtMs();
         }
     }
 
@@ -104,7 +92,7 @@ final class Sample {
     }
 
     int size() {
-        return size;
+        return headers.size();
     }
 
     /** The number of keys that the sample stands for. */
@@ -117,42 +105,43 @@ final class Sample {
     }
 
     int hash(int key) {
-        return hashes[key];
+        return headers.hash(key);
     }
 
     int mark(int key) {
-        return marks[key];
+        return headers.useMark(key);
     }
 
     /** The number of keys that have expired. */
     int countExpired(long nowMs) {
         int count = 0;
-        for (int key = 0; key < size; key++) {
-            count += expiriesMs[key] != Entry.NO_EXPIRY && nowMs > expiriesMs[key] ? 1 : 0;
+        for (int key = 0; key < size(); key++) {
+            count += headers.expireAtMs(key) != Entry.NO_EXPIRY && nowMs > headers.expireAtMs(key) ? 1 : 0;
         }
         return count;
     }
 
     /** All keys in the order of a policy. */
     int[] sorted(EvictionRules rules, long nowMs) {
-        return sorted(key -> rules.policy().rank(marks[key], expiriesMs[key], nowMs, rules));
+        return sorted(key -> rules.policy().rank(headers.useMark(key), headers.expireAtMs(key), nowMs, rules));
     }
 
     /** All keys in the order in which they expire. */
     int[] sortedByExpiry() {
-        return sorted(key -> expiriesMs[key] == Entry.NO_EXPIRY ? MAX_RANK : Math.max(0, expiriesMs[key]));
+        return sorted(
+                key -> headers.expireAtMs(key) == Entry.NO_EXPIRY ? MAX_RANK : Math.max(0, headers.expireAtMs(key)));
     }
 
     /** All keys by ascending rank, and at random where ranks are equal. Ranks must not be negative. */
     private int[] sorted(IntToLongFunction rankOfKey) {
-        long[] ranked = new long[size];
-        for (int key = 0; key < size; key++) {
+        long[] ranked = new long[size()];
+        for (int key = 0; key < size(); key++) {
             long rank = Math.min(MAX_RANK, rankOfKey.applyAsLong(key));
             ranked[key] = (rank << TIE_BITS | random.nextInt(1 << TIE_BITS)) << NUMBER_BITS | key;
         }
         Arrays.sort(ranked);
-        int[] keys = new int[size];
-        for (int i = 0; i < size; i++) {
+        int[] keys = new int[size()];
+        for (int i = 0; i < size(); i++) {
             keys[i] = (int) ranked[i] & CAPACITY - 1;
         }
         return keys;
@@ -162,7 +151,7 @@ final class Sample {
     boolean setMark(int key, int mark) {
         return ifUnchanged(key, (slot, entry) -> {
             entry.useMark(mark);
-            marks[key] = mark;
+            headers.useMark(key, mark);
         });
     }
 
@@ -189,8 +178,8 @@ final class Sample {
     /** Another key with the same hash, mark and expiry is just as good. */
     private @Nullable Entry find(int key) {
         Entry[] found = {null};
-        slots[key].forEachWithHash(hashes[key], entry -> {
-            if (entry.useMark() == marks[key] && entry.expireAtMs() == expiriesMs[key]) {
+        slots[key].forEachWithHash(headers.hash(key), entry -> {
+            if (entry.useMark() == headers.useMark(key) && entry.expireAtMs() == headers.expireAtMs(key)) {
                 found[0] = entry;
             }
         });

@@ -8,6 +8,7 @@ import dev.rondo.server.keyspace.ValueObjects.LongKey;
 import dev.rondo.server.slab.Slabs;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,11 @@ final class Records {
     }
 
     void forEach(Consumer<Entry> visitor) {
-        forEachInPart(0, 1, visitor);
+        table.forEachInPart(0, 1, handle -> visitor.accept(view(handle)));
     }
 
-    void forEachInPart(int part, int parts, Consumer<Entry> visitor) {
-        table.forEachInPart(part, parts, handle -> visitor.accept(view(handle)));
+    void forEachHandleInPart(int part, int parts, LongConsumer visitor) {
+        table.forEachInPart(part, parts, visitor);
     }
 
     void forEachWithHash(int hash, Consumer<Entry> visitor) {

@@ -719,11 +719,6 @@ public final class Slot extends ReservableLock {
         entries.forEach(visitor);
     }
 
-    /** Visits one of several parts of about equal size. They cover all entries unless the slot changes in between. */
-    public void forEachInPart(int part, int parts, Consumer<Entry> visitor) {
-        entries.forEachInPart(part, parts, visitor);
-    }
-
     /** Visits the entries with this {@link Entry#hash}. */
     public void forEachWithHash(int hash, Consumer<Entry> visitor) {
         entries.forEachWithHash(hash, visitor);

@@ -72,7 +72,7 @@ class HandleTableTest {
             growTo(keys);
             int[] times = new int[keys];
             for (int part = 0; part < parts; part++) {
-                records.forEachInPart(part, parts, entry -> times[number(entry)]++);
+                records.forEachHandleInPart(part, parts, handle -> times[number(records.view(handle))]++);
             }
             assertTrue(Arrays.stream(times).allMatch(each -> each == 1));
         }

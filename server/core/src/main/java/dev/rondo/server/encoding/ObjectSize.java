@@ -37,13 +37,20 @@ public final class ObjectSize {
     private static long regionBytes() {
         if (isOn("UseShenandoahGC")) {
             // No option tells the size. The rule is that of ShenandoahHeapRegion::setup_sizes.
-            long wanted = Runtime.getRuntime().maxMemory() / 2048;
-            long least = isOn("UseLargePages") || isOn("UseTransparentHugePages") ? 2 << 20 : 256 << 10;
+            long wanted = Runtime.getRuntime().maxMemory() / option("ShenandoahTargetNumRegions", 2048);
+            long least = isOn("UseLargePages") || isOn("UseTransparentHugePages")
+                    ? 2 << 20
+                    : option("ShenandoahMinRegionSize", 256 << 10);
             return Long.highestOneBit(Math.min(Math.max(wanted, least), 32 << 20));
         }
         return isOn("UseG1GC")
                 ? Long.parseLong(JvmOptions.value("G1HeapRegionSize").orElseThrow())
                 : NO_REGIONS;
+    }
+
+    /** The JVM hides experimental options unless they are unlocked. They have their defaults then. */
+    private static long option(String name, long defaultValue) {
+        return JvmOptions.value(name).map(Long::parseLong).orElse(defaultValue);
     }
 
     /** Bytes of an object with {@code fieldBytes} of fields. */

@@ -187,7 +187,7 @@ class HeapBudgetIT {
     }
 
     /**
-     * The node is new, because the garbage of other tests can lower the limit for the data. The data leaves 18 MB, and
+     * The node is new, because the garbage of other tests can lower the limit for the data. The data leaves 22 MB, and
      * scripts could otherwise have 33 MB. A script is measured every 5 MB, so this one takes 30.
      */
     @Test

@@ -17,7 +17,7 @@ import java.util.Optional;
 public final class GcPacing {
     private static final int PERCENT_OF_SOFT_MAX = 25;
 
-    /** The flags that this class depends on. They are experimental or diagnostic. */
+    /** The flags that keep the process close to its data. Most are experimental or diagnostic. */
     public static final List<String> FLAGS = List.of(
             "-XX:ShenandoahGCHeuristics=compact",
             "-XX:ShenandoahAllocationThreshold=" + PERCENT_OF_SOFT_MAX,
@@ -30,10 +30,15 @@ public final class GcPacing {
             "-XX:-ShenandoahAlwaysClearSoftRefs",
             // The allocation buffers of threads would grow with the heap, and use up the budget while they are empty.
             "-XX:TLABSize=128k",
-            "-XX:-ResizeTLAB");
+            "-XX:-ResizeTLAB",
+            // A region must hold many slabs, and the budget many regions. Otherwise partly used ones waste much.
+            "-XX:ShenandoahMinRegionSize=1m",
+            "-XX:ShenandoahTargetNumRegions=8192",
+            // The C library would keep some 40 MB that the compiler has freed.
+            "-XX:TrimNativeHeapInterval=5000");
 
     /** The budget is maxmemory divided by this. */
-    private static final int MAXMEMORY_DIVISOR = 6;
+    private static final int MAXMEMORY_DIVISOR = 8;
     /** A collection takes time even without data, so a small maxmemory still gets this budget. */
     private static final long MIN_BYTES = 48L << 20;
     /** With this budget, or half of the data, collections cost so little that more memory would be wasted. */

@@ -11,9 +11,9 @@ class GcPacingTest {
 
     @Test
     void theBudgetFollowsMaxmemoryAndNotTheHeap() {
-        assertEquals(100, budgetMb(600, 600, 2000));
-        assertEquals(100, budgetMb(600, 600, 200_000));
-        assertEquals(1000, budgetMb(6000, 6000, 200_000));
+        assertEquals(75, budgetMb(600, 600, 2000));
+        assertEquals(75, budgetMb(600, 600, 200_000));
+        assertEquals(750, budgetMb(6000, 6000, 200_000));
         assertEquals(48, budgetMb(1, 1, 2000));
     }
 

@@ -16,6 +16,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
@@ -93,6 +94,9 @@ public final class Listener implements AutoCloseable {
 
     final ClientWarnings warnings = new ClientWarnings();
 
+    /** The most connections that a loop accepts in one round. */
+    private static final int MAX_ACCEPTS = 128;
+
     private final NetworkStats stats;
     private final EventLoopGroup loops;
     private final List<Channel> channels = new ArrayList<>();
@@ -156,6 +160,12 @@ public final class Listener implements AutoCloseable {
     public static ServerBootstrap bootstrap(EventLoopGroup loops) {
         return new ServerBootstrap()
                 .group(loops)
+                // With epoll, Netty would accept one connection in each round of a loop, however long the rounds are.
+                .option(
+                        ChannelOption.RECVBUF_ALLOCATOR,
+                        new ServerChannelRecvByteBufAllocator()
+                                .respectMaybeMoreData(false)
+                                .maxMessagesPerRead(MAX_ACCEPTS))
                 .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
     }
 

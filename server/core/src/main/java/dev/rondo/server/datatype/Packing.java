@@ -23,7 +23,7 @@ public final class Packing {
     public static final int MAX_STRING_BYTES = StringValue.MAX_PACKED_BYTES;
 
     /** Maximum length of a packed collection. Each command copies it, and for larger ones the objects matter little. */
-    public static final int MAX_COLLECTION_BYTES = 2048;
+    public static final int MAX_COLLECTION_BYTES = 1024;
 
     /** Each {@link #id} is below this number. */
     public static final int IDS = 30;

@@ -200,6 +200,18 @@ public final class Entry {
         return RecordLayout.hasObject(shape()) ? valueObject() : null;
     }
 
+    /** Replaces a packed string by one of the same length. Returns false, and does nothing, for any other value. */
+    boolean overwrite(byte[] string) {
+        int shape = shape();
+        if (RecordLayout.form(shape) != Packing.BYTES.id()
+                || RecordLayout.valueBytes(shape) != string.length
+                || RecordLayout.isRemoved(shape)) {
+            return false;
+        }
+        System.arraycopy(string, 0, slab, valueStart(shape), string.length);
+        return true;
+    }
+
     boolean isPackedCollection() {
         return Packing.isCollection(RecordLayout.form(shape()));
     }
@@ -254,6 +266,8 @@ public final class Entry {
     }
 
     public void useMark(int mark) {
-        RecordLayout.setUseMark(slab(), at(), mark);
+        if (mark != useMark()) { // a write would take the cache line from other threads
+            RecordLayout.setUseMark(slab, at(), mark);
+        }
     }
 }

@@ -44,6 +44,9 @@ final class HandleTable {
 
     /** The depth of the segment for a hash, or of the segment with this number. */
     private int depthOf(int hash) {
+        if (segments == 1) {
+            return 0;
+        }
         int half = Integer.highestOneBit(segments);
         boolean isSplit = (hash & half - 1) < segments - half;
         return Integer.numberOfTrailingZeros(half) + (isSplit ? 1 : 0);
@@ -87,6 +90,11 @@ final class HandleTable {
     boolean contains(int hash, long handle) {
         int depth = depthOf(hash);
         return Segments.placeOf(segment(numberOf(hash, depth)), hash >>> depth, handle) != Segments.NOWHERE;
+    }
+
+    /** Reads the length that {@link #loadPlace} needs in most tables. Requires no lock. */
+    int loadFirstSegment() {
+        return first.length;
     }
 
     /** Reads the place at which a search begins. The result has no meaning. Requires no lock. */

@@ -77,6 +77,9 @@ public final class Prefetcher {
             seen += homes[i].loadParts();
         }
         for (int i = 0; i < size; i++) {
+            seen += homes[i].records().table().loadFirstSegment();
+        }
+        for (int i = 0; i < size; i++) {
             seen += homes[i].records().table().loadPlace(hashes[i]);
         }
     }

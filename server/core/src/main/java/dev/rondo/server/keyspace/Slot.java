@@ -46,13 +46,13 @@ public final class Slot extends ReservableLock {
     private final int index;
     private Records entries;
     private @Nullable UnpackedEntries unpacked; // to be packed when the slot is unlocked; null if there are none
-    private final ExpirySearch expiry = new ExpirySearch();
+    private final ExpirySearch expiry;
     private volatile Role role = Role.ABSENT;
     private boolean inSync;
     private boolean whole;
     private long unpublishedSizes; // see KeyCounts.publishKeys
     private @Nullable Waitlist parked;
-    private final SlotPosition position = new SlotPosition(this);
+    private final SlotPosition position;
     private final SlotListeners listeners;
     private final SlotDeletions deletions;
     private AttachedViews views = AttachedViews.NONE;
@@ -69,8 +69,11 @@ public final class Slot extends ReservableLock {
         this.database = database;
         this.index = index;
         this.memory = memory;
+        // Objects lie in the order of their creation. Those that each request uses share cache lines with the lock.
         this.entries = new Records(memory.slabs(), index);
+        this.position = new SlotPosition(this);
         this.listeners = new SlotListeners(this, tracking, contents.tracked);
+        this.expiry = new ExpirySearch();
         this.deletions = new SlotDeletions(this, contents.deletions);
     }
 
@@ -388,6 +391,9 @@ public final class Slot extends ReservableLock {
     /** Replaces the value and keeps the expiry. */
     public void setValue(Entry entry, Object value) {
         keepInViews(entry);
+        if (value instanceof byte[] string && entry.overwrite(string)) {
+            return; // nothing that the slot counts has changed
+        }
         Object old = entry.unpacked();
         announceMove(value);
         long before = Footprint.accounted(entry);
@@ -438,8 +444,10 @@ public final class Slot extends ReservableLock {
 
     private void keepInViews(Entry entry) {
         assert isLockedByMe();
-        views.changing(entry);
-        entry.viewEpoch(viewEpoch);
+        if (views.all().length > 0) { // a later view has a higher epoch than all entries
+            views.changing(entry);
+            entry.viewEpoch(viewEpoch);
+        }
     }
 
     /** Must be called after the value of an entry was changed in place. */

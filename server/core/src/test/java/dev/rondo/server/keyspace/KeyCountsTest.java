@@ -72,7 +72,7 @@ class KeyCountsTest {
 
     @Test
     void swappedKeysCountInTheirNewDatabase() {
-        Keyspace other = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1));
+        Keyspace other = Locked.lock(new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(), keyspace.memory()));
         first.become(Slot.Role.PRIMARY, true);
         other.slot(1).become(Slot.Role.PRIMARY, true);
         add(other.slot(1), "a", 1000);

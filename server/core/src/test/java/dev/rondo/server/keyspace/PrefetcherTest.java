@@ -35,11 +35,10 @@ class PrefetcherTest {
     /** Whether what the prefetcher sees depends on the value of the key. */
     private boolean readsValueOf(String key) {
         Slot slot = keyspace.slotOf(Ascii.bytes(key));
-        Entry entry = slot.find(Ascii.bytes(key));
         Set<Integer> seen = new HashSet<>();
         for (String value : List.of("aaaaa", "bbbbb")) {
             slot.lock();
-            slot.setValue(entry, Ascii.bytes(value));
+            slot.setValue(slot.find(Ascii.bytes(key)), Ascii.bytes(value));
             slot.unlock();
             Prefetcher fresh = new Prefetcher();
             fresh.fetch(keyspace, List.<byte[][]>of(request("GET", key)));
@@ -50,7 +49,7 @@ class PrefetcherTest {
 
     @Test
     void itReadsTheValuesOfKeysThatAreThere() {
-        List<String> keys = List.of("{k}1", "{k}2", "{k}3", "{k}4"); // in four buckets, so chains are likely
+        List<String> keys = List.of("{k}1", "{k}2", "{k}3", "{k}4"); // in one small table, so collisions are likely
         keys.forEach(key -> add(Ascii.bytes(key), 1L));
         keys.forEach(key -> assertTrue(readsValueOf(key), key));
     }

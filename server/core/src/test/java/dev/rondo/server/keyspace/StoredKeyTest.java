@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
@@ -47,7 +48,7 @@ class StoredKeyTest {
         }
         Entry only = slot.add(StoredKey.of(7, NAME), 1L);
 
-        assertSame(only, new Database(keyspace, 7).random(slot, new Random(1)));
+        assertTrue(only.isSameAs(new Database(keyspace, 7).random(slot, new Random(1))));
         assertNull(new Database(keyspace, 6).random(slot, new Random(1)));
         assertEquals(
                 List.of(0, 7),

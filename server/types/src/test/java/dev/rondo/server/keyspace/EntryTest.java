@@ -203,7 +203,7 @@ class EntryTest {
     @Test
     void aPackedCollectionCanHaveHundredsOfElements() {
         ListValue list = new ListValue();
-        for (int i = 0; i < 600; i++) {
+        for (int i = 0; i < 300; i++) {
             list.addLast(Ascii.decimal(i), LIMITS);
         }
         slot.add(KEY, list.copy());

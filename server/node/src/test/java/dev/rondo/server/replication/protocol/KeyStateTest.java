@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.encoding.Packable;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
@@ -104,7 +105,9 @@ final class KeyStateTest {
     @Test
     void aPackedSortedSetWithTheLongestScoresArrives() {
         SortedSetValue sorted = new SortedSetValue();
-        for (int i = 0; i < Math.min(Limits.DEFAULT.zsetEntries(), Packing.MAX_COLLECTION_BYTES / 11); i++) {
+        for (int i = 0;
+                i < Math.min(Limits.DEFAULT.zsetEntries(), (Packing.MAX_COLLECTION_BYTES - Packable.COUNT_BYTES) / 11);
+                i++) {
             sorted.put(new byte[] {(byte) i}, -1.2345678901234568e-300, Limits.DEFAULT);
         }
         Entry entry = source.add(Ascii.bytes("key"), sorted);

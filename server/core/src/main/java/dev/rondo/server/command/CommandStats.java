@@ -50,7 +50,7 @@ public final class CommandStats {
 
     /** The total time in which event loops ran commands. */
     public long eventLoopNs() {
-        return sum(shard -> shard.isEventLoop ? Arrays.stream(shard.nanoseconds).sum() - shard.elsewhereNs : 0);
+        return sum(shard -> shard.isEventLoop ? shard.totalNs - shard.elsewhereNs : 0);
     }
 
     public long sum(ToLongFunction<Shard> counter) {
@@ -110,6 +110,7 @@ public final class CommandStats {
         private final long[] failed;
         private final boolean isEventLoop;
         private final @Nullable LatencyHistogram[] latency;
+        private long totalNs; // the sum of nanoseconds
 
         Shard(int commands, boolean isEventLoop) {
             this.isEventLoop = isEventLoop;
@@ -124,6 +125,7 @@ public final class CommandStats {
         public void countCall(int command, long ns) {
             calls[command]++;
             nanoseconds[command] += ns;
+            totalNs += ns;
         }
 
         /** Counts a command that was refused before it ran. */
@@ -167,6 +169,7 @@ public final class CommandStats {
             Arrays.fill(calls, 0);
             Arrays.fill(nanoseconds, 0);
             elsewhereNs = 0;
+            totalNs = 0;
             Arrays.fill(rejected, 0);
             Arrays.fill(failed, 0);
             processed = 0;

@@ -30,8 +30,7 @@ final class GroupHealth {
     }
 
     /** The number of groups that have no leader, too few voters, or a voter that is not in sync. */
-    int incompleteGroups() {
-        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+    int incompleteGroups(List<GroupStatus> statuses) {
         long nodes = plans.nodes(plans.plan(), statuses).stream()
                 .filter(PlannedNode::keepsPlaces)
                 .count();
@@ -43,8 +42,7 @@ final class GroupHealth {
     }
 
     /** The number of groups that have a leader, and other members than the plan wants. */
-    int movingGroups() {
-        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+    int movingGroups(List<GroupStatus> statuses) {
         GroupPlan plan = plans.plan();
         return (int) IntStream.range(0, statuses.size())
                 .filter(group ->
@@ -63,11 +61,12 @@ final class GroupHealth {
                 .filter(group -> peerTable.ready(group, SILENT_NS).size()
                         < groups.get(group).size())
                 .count();
-        long incomplete = Math.max(loading, incompleteGroups());
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
+        long incomplete = Math.max(loading, incompleteGroups(statuses));
         if (incomplete > 0) {
             return sentence(incomplete, "lack members", "A replica is absent or catches up.");
         }
-        int moving = movingGroups();
+        int moving = movingGroups(statuses);
         return moving == 0 ? null : sentence(moving, "move to other nodes", "A node joins or leaves the group.");
     }
 

@@ -16,6 +16,7 @@ import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
@@ -316,9 +317,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public SyncProgress syncProgress() {
         int loading = databases.get(0).tally().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         return new SyncProgress(
-                Math.max(loading, health.incompleteGroups() * peerTable.slotsPerGroup()),
-                (long) health.movingGroups() * peerTable.slotsPerGroup(),
+                Math.max(loading, health.incompleteGroups(statuses) * peerTable.slotsPerGroup()),
+                (long) health.movingGroups(statuses) * peerTable.slotsPerGroup(),
                 transfers.sentBytes());
     }
 
@@ -794,7 +796,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         long movedNs = startNs;
         while (health.needs(PeerTable.number(self)) || service.bus().table().state(self) == MemberState.UP) {
             long nowNs = System.nanoTime();
-            movedNs = health.movingGroups() > 0 ? nowNs : movedNs;
+            movedNs = health.movingGroups(peerTable.statuses(SILENT_NS)) > 0 ? nowNs : movedNs;
             if (nowNs - movedNs > STANDSTILL_NS) {
                 log.warn("The handover is incomplete, because Raft groups lack a quorum or room on other nodes");
                 return false;

@@ -13,11 +13,16 @@ import java.util.function.LongConsumer;
 
 /**
  * Frees the records of emptied slots step by step, so that FLUSHALL takes no time for each key. A background task does
- * most of it. Writers free twice as much as they add, so new keys use the memory of the old ones. Thread-safe.
+ * most of it. Writers free much more than they add, so new keys use the memory of the old ones. Thread-safe.
  */
 public final class LazyFree {
     /** One step ends after so many keys, which take well under a millisecond. */
     private static final int MAX_STEP_KEYS = 1024;
+    /**
+     * Writers free this many times what they add. Slabs become empty only near the end, so until then, keys of other
+     * sizes need new slabs. This factor keeps those to 3 % of the flushed data.
+     */
+    private static final int PACE = 32;
 
     /** The rest of a table. It belongs to the thread that has taken it from the queue. */
     private final class Job implements LongConsumer {
@@ -78,7 +83,7 @@ public final class LazyFree {
     /** Called when a slot has grown. */
     void keepPace(long addedBytes) {
         if (pendingKeys.get() > 0) {
-            step(2 * addedBytes);
+            step(PACE * addedBytes);
         }
     }
 

@@ -21,7 +21,7 @@ config: {}
 # An existing Secret with the keys "password" and "cluster-secret". Empty means the name of the StatefulSet.
 secret: ""
 
-# The limit for data follows from the memory limit: 2Gi holds 1248 MB.
+# The limit for data follows from the memory limit: 2Gi holds 1152 MB.
 resources:
   requests: {cpu: "1", memory: 2Gi}
   limits: {memory: 2Gi}

@@ -9,9 +9,9 @@ class SizingTest {
     private static final long MB = 1 << 20;
 
     @Test
-    void aGigabyteHoldsMoreThanHalfAGigabyte() {
-        assertEquals(528 * MB, Sizing.dataIn(Sizing.heapIn(1024 * MB)));
-        assertEquals(1024 * MB, Sizing.memoryFor(528 * MB));
+    void aGigabyteHoldsHalfAGigabyte() {
+        assertEquals(512 * MB, Sizing.dataIn(Sizing.heapIn(1024 * MB)));
+        assertEquals(1024 * MB, Sizing.memoryFor(512 * MB));
     }
 
     @Test

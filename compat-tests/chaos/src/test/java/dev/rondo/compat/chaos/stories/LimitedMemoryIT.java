@@ -48,31 +48,35 @@ class LimitedMemoryIT {
                 RondoCluster cluster = RondoCluster.startWithGatewaysOf(
                         List.of(first.commandLine(), second.commandLine(), third.commandLine()), CACHE);
                 RespConnection client = RespConnection.to(RondoCluster.gatewayOf(cluster.node(0)), TIMEOUT_MS)) {
-            set(client, 10_000, () -> info(cluster.node(0), "evicted_keys") > 0);
-            shiftSizes(client);
+            try {
+                set(client, 10_000, () -> info(cluster.node(0), "evicted_keys") > 0);
+                shiftSizes(client);
 
-            List<String> backup = new ArrayList<>(RondoNodes.program());
-            backup.addAll(List.of(
-                    "backup",
-                    folder.toString(),
-                    "--from",
-                    "127.0.0.1:" + cluster.node(1).port()));
-            setDuring(client, () -> Program.output(backup, 600));
-            shiftSizes(client);
+                List<String> backup = new ArrayList<>(RondoNodes.program());
+                backup.addAll(List.of(
+                        "backup",
+                        folder.toString(),
+                        "--from",
+                        "127.0.0.1:" + cluster.node(1).port()));
+                setDuring(client, () -> Program.output(backup, 600));
+                shiftSizes(client);
 
-            third.assertHolds(cluster.node(2));
-            setDuring(
-                    client,
-                    () -> { // it returns empty, so it needs a full sync
-                        assertEquals(0, cluster.node(2).stop());
-                        cluster.restart(cluster.node(2));
-                        cluster.awaitOk();
-                    });
-            shiftSizes(client);
+                third.assertHolds(cluster.node(2));
+                setDuring(
+                        client,
+                        () -> { // it returns empty, so it needs a full sync
+                            assertEquals(0, cluster.node(2).stop());
+                            cluster.restart(cluster.node(2));
+                            cluster.awaitOk();
+                        });
+                shiftSizes(client);
 
-            first.assertHolds(cluster.node(0));
-            second.assertHolds(cluster.node(1));
-            third.assertHolds(cluster.node(2));
+                first.assertHolds(cluster.node(0));
+                second.assertHolds(cluster.node(1));
+                third.assertHolds(cluster.node(2));
+            } finally {
+                cluster.nodes().forEach(node -> System.out.println(node + node.tail()));
+            }
         }
     }
 

@@ -57,12 +57,12 @@ class SizingIT {
     @Test
     void aClusterThatIsSizedByTheManualKeepsAllReplicasWithoutOneNode(@TempDir Path folder) throws IOException {
         ManualPage page = new ManualPage("operating/sizing.md", folder);
-        assertEquals("maxmemory 12342mb, memory 17827 MB", page.run("Calculate").strip());
-        assertEquals(17827, Sizing.memoryFor(12342L << 20) >> 20);
+        assertEquals("maxmemory 12342mb, memory 19952 MB", page.run("Calculate").strip());
+        assertEquals(19952, Sizing.memoryFor(12342L << 20) >> 20);
         String sizes = page.replacing("10000000", 16_000).run("Calculate");
         long maxBytes = numberAfter("maxmemory ", sizes) << 20;
         try (RondoCluster cluster = start(
-                (Sizing.heapIn(numberAfter(", memory ", sizes) << 20) >> 20) + "m",
+                (Sizing.heapIn(Math.max(Sizing.MIN_MEMORY_BYTES, numberAfter(", memory ", sizes) << 20)) >> 20) + "m",
                 "--commit-mode replica --away-timeout 0 --maxmemory " + maxBytes)) {
             write(cluster, 0, 16_000, 1000);
             cluster.kill(cluster.node(2));

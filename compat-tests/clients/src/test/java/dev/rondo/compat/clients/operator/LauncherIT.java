@@ -93,9 +93,9 @@ class LauncherIT {
 
     @Test
     void aMaxmemoryThatDoesNotFitIsRefusedWithTheFigureThatWould() throws Exception {
-        Result result = rondo(Map.of("RONDO_JAVA_OPTS", "-Xmx768m"), "server", "--maxmemory", "1248mb");
+        Result result = rondo(Map.of("RONDO_JAVA_OPTS", "-Xmx800m"), "server", "--maxmemory", "1152mb");
         assertEquals(1, result.exitCode());
-        assertTrue(result.output().contains("room for 528mb; for 1248mb, start it with 2048 MB"), result.output());
+        assertTrue(result.output().contains("room for 512mb; for 1152mb, start it with 2048 MB"), result.output());
     }
 
     private Result rondo(Map<String, String> environment, String... arguments) throws Exception {

@@ -4,6 +4,8 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.rondo.server.jvm.JvmOptions;
 import dev.rondo.server.keyspace.MemoryUse;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,7 +34,7 @@ public final class GcPacing {
             "-XX:TLABSize=128k",
             "-XX:-ResizeTLAB",
             // A region must hold many slabs, and the budget many regions. Otherwise partly used ones waste much.
-            "-XX:ShenandoahMinRegionSize=1m",
+            "-XX:ShenandoahMinRegionSize=2m",
             "-XX:ShenandoahTargetNumRegions=8192",
             // The C library would keep some 40 MB that the compiler has freed.
             "-XX:TrimNativeHeapInterval=5000");
@@ -48,6 +50,9 @@ public final class GcPacing {
 
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final long heapBytes = Runtime.getRuntime().maxMemory();
+    private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .toList();
     private final MemoryUse memory;
     private long budgetBytes; // 0 before the first tick
 
@@ -68,6 +73,7 @@ public final class GcPacing {
      * a collection. Otherwise the collector would have to stop the node.
      *
      * @param maxBytes maxmemory, or 0
+     * @param usedBytes what the last collection has left, or the data if that is more
      */
     static long budgetBytes(long maxBytes, long usedBytes, long heapBytes) {
         long wanted = Math.max(AMPLE_BYTES, usedBytes / 2);
@@ -79,8 +85,11 @@ public final class GcPacing {
 
     /** Must be called several times a second, also while the node loads its data. */
     public void tick() {
-        long wanted = budgetBytes(memory.rules().maxBytes(), memory.usedBytes() + memory.logBytes(), heapBytes);
-        if (Math.abs(wanted - budgetBytes) > budgetBytes / 8) { // after each change, the JVM gives back free pages
+        long leftBytes = pools.stream()
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
+        long wanted = budgetBytes(memory.rules().maxBytes(), Math.max(leftBytes, memory.usedBytes()), heapBytes);
+        if (Math.abs(wanted - budgetBytes) > budgetBytes / 5) { // after each change, the JVM gives back free pages
             budgetBytes = wanted;
             long softMaxBytes = Math.min(heapBytes, wanted * 100 / PERCENT_OF_SOFT_MAX);
             options.setVMOption("SoftMaxHeapSize", Long.toString(softMaxBytes));

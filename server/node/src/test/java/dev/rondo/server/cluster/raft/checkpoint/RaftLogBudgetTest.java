@@ -42,7 +42,7 @@ class RaftLogBudgetTest {
         RaftLogBudget large = new RaftLogBudget(1024 * MB);
         assertEquals(large, large.forMaxmemory(0));
         assertEquals(large, large.forMaxmemory(Long.MAX_VALUE));
-        assertEquals(108 * MB, large.forMaxmemory(600 * MB).totalBytes());
+        assertEquals(100 * MB, large.forMaxmemory(512 * MB).totalBytes());
         assertEquals(budget, large.forMaxmemory(1));
     }
 

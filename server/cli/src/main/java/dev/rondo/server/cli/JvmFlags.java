@@ -23,7 +23,7 @@ final class JvmFlags {
 
     private JvmFlags() {}
 
-    /** Takes the user's flags as one argument, then the arguments of the launcher */
+    /** Takes the user's flags as one argument, then the arguments of the launcher. */
     public static void main(String[] args) {
         List<String> flags = new ArrayList<>();
         if (!args[1].equals("recover")) { // it runs no node that would pace the collector

@@ -668,7 +668,7 @@ public final class Call extends Invocation {
     private Entry add(Slot home, byte[] key, Object value) {
         byte[] stored = stored(key);
         Entry entry = home.add(stored, hashOf(stored), value);
-        databases().memory().isNew(entry, nowMs());
+        databases().memory().added(entry, nowMs());
         event(EventClass.NEW, "new", home, key);
         return entry;
     }

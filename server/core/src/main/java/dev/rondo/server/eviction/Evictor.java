@@ -39,12 +39,12 @@ public final class Evictor {
     private static final int FULL_TENACITY = 100;
     private static final double GROWTH_PER_TENACITY = 1.15;
     /** After so many samples in a row without an eviction, the slots are in use or their keys are gone. */
-    private static final int MAX_VAIN_SAMPLES = 4;
+    private static final int MAX_FAILED_SAMPLES = 4;
     /** After this time, better victims may have come or expired. */
     private static final long SAMPLE_VALID_MS = 100;
     /** The sums of the node and the time are read again after so many evictions at the latest. */
     private static final int KEYS_PER_STEP = 16;
-    /** The same in bytes, because other threads may be evicting for the same lack. */
+    /** The same in bytes, because other threads may be evicting the same excess. */
     private static final int BYTES_PER_STEP = 16 << 10;
 
     /** A write evicts this many times its size, so that a node that is too full gets emptier. */
@@ -161,15 +161,15 @@ public final class Evictor {
             victims = RankedVictims.none();
         }
         long startNs = System.nanoTime();
-        int vainSamples = 0;
+        int failedSamples = 0;
         do {
             if (evictVictims(bytes, from) || chooseVictims(from) && evictVictims(bytes, from)) {
-                vainSamples = 0;
+                failedSamples = 0;
             } else {
-                vainSamples++;
+                failedSamples++;
             }
             bytes = lackingBytes.getAsLong();
-        } while (bytes > 0 && vainSamples < MAX_VAIN_SAMPLES && System.nanoTime() - startNs < budgetNs);
+        } while (bytes > 0 && failedSamples < MAX_FAILED_SAMPLES && System.nanoTime() - startNs < budgetNs);
     }
 
     /** Takes one step towards freeing so many bytes. Returns false if no victim was left. */

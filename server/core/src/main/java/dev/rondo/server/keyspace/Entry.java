@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An entry is valid until its slot is unlocked, emptied or {@linkplain Slot#reclaim reclaimed}. Then all methods
  *       throw {@link IllegalStateException}, because the record may belong to another key.
  *   <li>A small value is in the record; see {@link Packing}. A small collection is an object only from {@link
- *       Slot#changing} until the entry ends.
+ *       Slot#changing} until the entry becomes invalid.
  * </ul>
  */
 public final class Entry {
@@ -260,7 +260,7 @@ public final class Entry {
         RecordLayout.setViewEpoch(slab(), at(), epoch);
     }
 
-    /** When or how often the key was used; see {@link LruLfuClock}. */
+    /** When or how often the key was used; see {@link LruLfuClock} and {@link S3FifoMark}. */
     public int useMark() {
         return RecordLayout.useMark(slab(), at());
     }

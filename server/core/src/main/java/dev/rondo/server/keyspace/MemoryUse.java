@@ -15,7 +15,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * The memory accounting of a node: the size of the entries in its slots, the last measurement of all other memory that
- * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. Thread-safe.
+ * counts, and the limits. Slots report each change under their own lock. Sums may be a moment old. It also holds
+ * what all slots share: the allocators, the budgets and the state of eviction. Thread-safe.
  *
  * <ul>
  *   <li>Keys, replicas and stored scripts count for the {@linkplain #limitBytes limit}. Beyond it, keys are evicted.
@@ -136,7 +137,7 @@ public final class MemoryUse implements MemoryBudget {
     }
 
     /** Sets the use mark of a new key. */
-    public void isNew(Entry entry, long nowMs) {
+    public void added(Entry entry, long nowMs) {
         if (rules.isS3Fifo()) {
             entry.useMark(ghosts.contains(entry.hash()) ? S3FifoMark.inMain(0, nowMs) : S3FifoMark.inSmall(0, nowMs));
         } else {
@@ -515,7 +516,7 @@ public final class MemoryUse implements MemoryBudget {
         }
     }
 
-    /** Asks that unused memory goes back to the system soon. */
+    /** Asks for a garbage collection, so that free heap goes back to the system. The last step of MEMORY PURGE. */
     public void requestPurge() {
         wantsPurge.set(true);
     }

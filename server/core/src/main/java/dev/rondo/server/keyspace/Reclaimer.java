@@ -33,7 +33,7 @@ public final class Reclaimer {
     public void run(long budgetNs) {
         long nowNs = nanoTime.getAsLong();
         memory.lazyFree().run(budgetNs);
-        if (memory.lazyFree().pendingKeys() == 0) { // these records can't move
+        if (memory.lazyFree().pendingKeys() == 0) { // flushed records can't move, so they must go first
             compact(nowNs + budgetNs);
         }
         if (nowNs - releasedAtNs >= IDLE_NS) {

@@ -14,7 +14,7 @@ public final class RecordHeaders {
     private final int[] hashes;
     private final int[] useMarks;
     private final long[] expiriesMs;
-    private final LongConsumer collector = this::collect;
+    private final LongConsumer addHandle = this::addHandle;
     private int size;
 
     public RecordHeaders(int capacity) {
@@ -28,7 +28,7 @@ public final class RecordHeaders {
     public void addPart(Slot slot, int part, int parts, boolean onlyExpiring) {
         assert slot.isLockedByMe();
         int first = size;
-        slot.records().forEachHandleInPart(part, parts, collector);
+        slot.records().forEachHandleInPart(part, parts, addHandle);
         Slabs slabs = slot.memory().slabs();
         for (int key = first; key < size; key++) {
             byte[] slab = slabs.array(handles[key]);
@@ -42,7 +42,7 @@ public final class RecordHeaders {
         }
     }
 
-    private void collect(long handle) {
+    private void addHandle(long handle) {
         if (size < handles.length) {
             handles[size++] = handle;
         }

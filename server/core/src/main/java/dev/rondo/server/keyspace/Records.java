@@ -231,7 +231,7 @@ final class Records {
         retire(entry.handle());
     }
 
-    /** Moves a record for compaction, if it is here. The handle may be stale. Ends all entries. */
+    /** Moves a record for compaction, if it is here. The handle may be stale. Invalidates all entries. */
     boolean relocate(int hash, long handle) {
         if (!table.contains(hash, handle)) {
             return false;
@@ -262,7 +262,7 @@ final class Records {
         return retiredCount > 0;
     }
 
-    /** Ends all entries, and frees the retired records. */
+    /** Invalidates all entries, and frees the retired records. */
     void reclaim() {
         generation++;
         if (retiredCount > 0) {
@@ -287,7 +287,7 @@ final class Records {
         moreRetired = NO_HANDLES;
     }
 
-    /** Ends all entries for good. The caller must free the records in the table. */
+    /** Invalidates all entries for good. The caller must free the records in the table. */
     HandleTable abandon() {
         reclaim();
         objects = null;

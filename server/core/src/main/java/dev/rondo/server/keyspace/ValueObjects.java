@@ -21,10 +21,6 @@ final class ValueObjects {
         return requireNonNull(objects[index]);
     }
 
-    void set(int index, Object object) {
-        objects[index] = object;
-    }
-
     /** Makes sure that the next {@link #add} needs no memory. */
     void makeRoom() {
         if (size == objects.length) {

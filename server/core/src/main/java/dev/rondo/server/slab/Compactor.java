@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Frees sparse slabs: it asks the owners of their records to move them into the gaps of other slabs. So it copies less
  * than one byte for each byte that it frees. Several threads may compact at once.
+ *
+ * <p>The <em>surplus</em> is the number of slabs that would be empty if the records of each size had no gaps.
  */
 public final class Compactor {
     /** A surplus of up to 1 MB is not worth any work. */

@@ -63,7 +63,7 @@ final class SizeClass {
         slab.giveBack(handle);
         freePlaces++;
         if (!slab.isDraining) {
-            file(slab, levelOf(slab));
+            listOrRelease(slab, levelOf(slab));
         }
         countSurplus();
     }
@@ -90,12 +90,12 @@ final class SizeClass {
     synchronized boolean endDraining(Slab slab) {
         slab.isDraining = false;
         draining--;
-        file(slab, SlabsByFullness.LEVELS - 1);
+        listOrRelease(slab, SlabsByFullness.LEVELS - 1);
         countSurplus();
         return slab.takenCount() == 0;
     }
 
-    private void file(Slab slab, int level) {
+    private void listOrRelease(Slab slab, int level) {
         if (slab.takenCount() > 0) {
             open.put(slab, level);
         } else {

@@ -49,7 +49,7 @@ final class SimulatedCache {
             }
             entry = slot.add(key, VALUE);
             slot.setExpiry(entry, expireAtMs);
-            memory.isNew(entry, nowMs);
+            memory.added(entry, nowMs);
             return false;
         } finally {
             slot.unlock();

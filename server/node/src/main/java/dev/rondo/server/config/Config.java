@@ -367,7 +367,7 @@ public final class Config {
 
     // ---- memory and eviction ----
 
-    /** Maximum bytes of data on this node, replicas included; 0 = only the heap limits it. */
+    /** Maximum bytes of data on this node, replicas included; 0 = what fits into its container or machine. */
     public static final Directive<Long> MAX_MEMORY = add(ofNode("maxmemory", 0L, anyBytes()));
 
     /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */

@@ -187,7 +187,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
                 throw new RdbFormatException("a key that occurs twice");
             }
             Entry entry = slot.add(key, item.value);
-            databases.memory().isNew(entry, nowMs);
+            databases.memory().added(entry, nowMs);
             if (item.expireAtMs >= 0) {
                 slot.setExpiry(entry, item.expireAtMs);
             }

@@ -82,7 +82,7 @@ public final class MergeReceiver {
             if (!Objects.equals(warnedOfMerge.put(from, number), number)) {
                 log.warn(
                         "There is no room for the writes that node {} has taken during a split. That node keeps them"
-                                + " and tries again. Delete keys, or raise maxmemory and the heap",
+                                + " and tries again. Delete keys, or raise this node's memory limit",
                         from.hex());
             }
         }

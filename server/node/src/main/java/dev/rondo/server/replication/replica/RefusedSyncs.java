@@ -55,7 +55,7 @@ public final class RefusedSyncs {
                     slot.index(),
                     memory.storedBytes() >> 20,
                     memory.limitBytes() >> 20,
-                    memory.isCache() ? "Keys are evicted for them" : "Add a node, or raise maxmemory and the heap");
+                    memory.isCache() ? "Keys are evicted for them" : "Add a node, or raise this node's memory limit");
         }
         return room;
     }

@@ -89,7 +89,7 @@ final class KeyCommands {
     }
 
     /**
-     * DEL and UNLINK. Both do the same, because the garbage collector frees all values. Only the statistics differ, as
+     * DEL and UNLINK. Both do the same, because the collector frees large collections. Only the statistics differ, as
      * in Redis. The effect names only keys that existed. If the deletion of a missing key matters, {@link Call#remove}
      * has already propagated it.
      */

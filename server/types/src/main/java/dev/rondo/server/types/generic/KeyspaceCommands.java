@@ -91,7 +91,7 @@ final class KeyspaceCommands {
         call.reply().ok();
     }
 
-    /** Checks the options. ASYNC and SYNC do the same, because the garbage collector frees the memory. */
+    /** Checks the options. ASYNC and SYNC do the same, because the memory is freed in the background. */
     private static void checkFlushOptions(Call call) {
         boolean known = call.count() == 2
                 && (Arguments.is(call.argument(1), "async") || Arguments.is(call.argument(1), "sync"));

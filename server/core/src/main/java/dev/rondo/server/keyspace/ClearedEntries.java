@@ -36,11 +36,13 @@ public final class ClearedEntries {
     }
 
     private final Records records;
+    private final long bytes;
     private final LazyFree lazyFree;
     private final AtomicInteger users = new AtomicInteger(1); // the slot and the pins
 
-    ClearedEntries(Records records, LazyFree lazyFree) {
+    ClearedEntries(Records records, long bytes, LazyFree lazyFree) {
         this.records = records;
+        this.bytes = bytes;
         this.lazyFree = lazyFree;
     }
 
@@ -61,7 +63,7 @@ public final class ClearedEntries {
 
     void release() {
         if (users.decrementAndGet() == 0 && records.size() > 0) {
-            lazyFree.add(records);
+            lazyFree.add(records, bytes);
         }
     }
 }

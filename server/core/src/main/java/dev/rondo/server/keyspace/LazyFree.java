@@ -57,6 +57,7 @@ public final class LazyFree {
     private final Slabs slabs;
     private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
     private final AtomicLong pendingKeys = new AtomicLong();
+    private volatile long flushedBytes; // written under the monitor of this
     private final Map<Reference<?>, Runnable> pins = new ConcurrentHashMap<>();
     private final ReferenceQueue<Object> forgottenPins = new ReferenceQueue<>();
 
@@ -67,6 +68,14 @@ public final class LazyFree {
     /** The number of keys that wait to be freed. Those that a snapshot still needs don't count. */
     public long pendingKeys() {
         return pendingKeys.get();
+    }
+
+    /**
+     * At most so much memory waits to be freed. Freed keys count until none is pending, because a single key keeps its
+     * whole slab.
+     */
+    long heldBytes() {
+        return pendingKeys.get() > 0 ? Math.min(flushedBytes, slabs.residentBytes()) : 0;
     }
 
     /** Frees records until none are left or the time is used up. */
@@ -104,7 +113,8 @@ public final class LazyFree {
     }
 
     /** Takes over records that nobody uses any more. Their objects are left to the collector. */
-    void add(Records records) {
+    synchronized void add(Records records, long bytes) {
+        flushedBytes = heldBytes() + bytes;
         jobs.add(new Job(records.abandon()));
         pendingKeys.addAndGet(records.size());
     }

@@ -361,7 +361,7 @@ public final class MemoryUse implements MemoryBudget {
      * data, but only records can use their space.
      */
     void freeFlushedFor(long bytes) {
-        if (lazyFree.pendingKeys() > 0 && bytes + slabs.residentBytes() > freeBytes()) {
+        if (lazyFree.pendingKeys() > 0 && bytes + lazyFree.heldBytes() > freeBytes()) {
             lazyFree.run(Long.MAX_VALUE);
             slabs.releaseEmpty();
         }

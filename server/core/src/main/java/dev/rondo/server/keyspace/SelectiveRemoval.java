@@ -33,9 +33,18 @@ public final class SelectiveRemoval {
         if (slot.tally().of(database).keys(slot.index()) == 0) {
             return new Entry[0];
         }
-        return Arrays.stream(slot.snapshot())
-                .filter(entry -> entry.prefix() == database)
-                .toArray(Entry[]::new);
+        return select(slot, entry -> entry.prefix() == database);
+    }
+
+    /** Keeps only the chosen entries, because an entry takes half as much memory as a small key. */
+    private static Entry[] select(Slot slot, Predicate<Entry> chosen) {
+        List<Entry> entries = new ArrayList<>();
+        slot.forEach(entry -> {
+            if (chosen.test(entry)) {
+                entries.add(entry);
+            }
+        });
+        return entries.toArray(Entry[]::new);
     }
 
     /** Removes the entries that were written before {@code version}, after the other side of a split was flushed. */
@@ -67,12 +76,9 @@ public final class SelectiveRemoval {
         assert slot.isLockedByMe();
         slot.markInconsistent();
         List<byte[]> discarded = new ArrayList<>();
-        for (Entry entry : slot.snapshot()) {
-            byte[] key = entry.key();
-            if (chosen.test(key)) {
-                remove(slot, entry);
-                discarded.add(key);
-            }
+        for (Entry entry : select(slot, each -> chosen.test(each.key()))) {
+            discarded.add(entry.key());
+            remove(slot, entry);
         }
         return discarded;
     }

@@ -686,7 +686,7 @@ public final class Slot extends ReservableLock {
         listeners.clearing(key -> true);
         deletions.noteRemoved(this::snapshot);
         reclaim();
-        ClearedEntries cleared = new ClearedEntries(entries, memory.lazyFree());
+        ClearedEntries cleared = new ClearedEntries(entries, bytes, memory.lazyFree());
         if (entries.size() > 0 || views.all().length > 0) {
             entries = new Records(memory.slabs(), index);
         }

@@ -85,6 +85,18 @@ class ReclaimerTest {
     }
 
     @Test
+    void requestWaitsForFlushedKeysOnlyIfItNeedsTheirMemory() {
+        memory.heapBytes(memory.dataBytes() + (2 << 20));
+        locked(0, 0, Slot::clear);
+
+        assertTrue(memory.tryReserve(1 << 20));
+        assertEquals(KEYS / SLOTS, memory.lazyFree().pendingKeys());
+
+        assertTrue(memory.tryReserve(2 << 20));
+        assertEquals(0, memory.lazyFree().pendingKeys());
+    }
+
+    @Test
     void testsCanMoveEveryRecord() {
         slabs.compactor().moveAll();
 

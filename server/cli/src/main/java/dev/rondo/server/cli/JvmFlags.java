@@ -25,10 +25,7 @@ final class JvmFlags {
 
     /** Takes the user's flags as one argument, then the arguments of the launcher. */
     public static void main(String[] args) {
-        List<String> flags = new ArrayList<>();
-        if (!args[1].equals("recover")) { // it runs no node that would pace the collector
-            flags.addAll(collectorFlags(args[0]));
-        }
+        List<String> flags = new ArrayList<>(collectorFlags(args[0]));
         if (!HEAP_FLAG.matcher(args[0]).find()) {
             long limitBytes = CgroupLimit.read(Path.of("/"));
             long totalBytes =
@@ -49,8 +46,8 @@ final class JvmFlags {
     /** Leaves out the flags that this version of Java lacks. */
     private static List<String> collectorFlags(String userFlags) {
         List<String> flags = new ArrayList<>();
-        if (userFlags.contains("+UseShenandoahGC") && !userFlags.contains("-XX:ShenandoahGC")) {
-            flags.addAll(List.of("-XX:+UnlockExperimentalVMOptions", "-XX:+UnlockDiagnosticVMOptions"));
+        if (userFlags.contains("+UseShenandoahGC")) {
+            flags.add("-XX:+UnlockExperimentalVMOptions");
             for (String flag : GcPacing.FLAGS) {
                 if (JvmOptions.value(flag.replaceAll("^-XX:[+-]?|=.*", "")).isPresent()) {
                     flags.add(flag);

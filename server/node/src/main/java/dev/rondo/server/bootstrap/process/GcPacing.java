@@ -10,26 +10,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells Shenandoah how much the node may allocate between two collections. The heap may be as large as the machine, but
- * the process takes only the data and this budget. So its size follows maxmemory, also after CONFIG SET.
- *
- * <p>With {@link #FLAGS}, a collection starts whenever a fixed part of {@code SoftMaxHeapSize} was allocated. That is
- * the only option of the collector that can change at run time. Confined to one thread.
+ * Tells Shenandoah at which size of the heap to start a collection. The heap may be as large as the machine, but the
+ * process takes only the data and a budget for garbage. So its size follows maxmemory, also after CONFIG SET. Confined
+ * to one thread.
  */
 public final class GcPacing {
-    private static final int PERCENT_OF_SOFT_MAX = 25;
-
-    /** The flags that keep the process close to its data. Most are experimental or diagnostic. */
+    /** The flags that keep the process close to its data. Most are experimental. */
     public static final List<String> FLAGS = List.of(
-            "-XX:ShenandoahGCHeuristics=compact",
-            "-XX:ShenandoahAllocationThreshold=" + PERCENT_OF_SOFT_MAX,
-            "-XX:ShenandoahMinFreeThreshold=0",
-            // "compact" alone would move objects in every collection, give back pages that it needs a second later,
-            // collect an idle heap twice a minute, and clear the references of HeapWatch.
-            "-XX:ShenandoahImmediateThreshold=90",
+            // By default, a quarter of each region may stay garbage, and empty regions are kept for five minutes.
+            "-XX:ShenandoahGarbageThreshold=10",
             "-XX:ShenandoahUncommitDelay=10000",
-            "-XX:ShenandoahGuaranteedGCInterval=300000",
-            "-XX:-ShenandoahAlwaysClearSoftRefs",
             // The allocation buffers of threads would grow with the heap, and use up the budget while they are empty.
             "-XX:TLABSize=128k",
             "-XX:-ResizeTLAB",
@@ -40,13 +30,19 @@ public final class GcPacing {
             "-XX:TrimNativeHeapInterval=5000");
 
     /** The budget is maxmemory divided by this. */
-    private static final int MAXMEMORY_DIVISOR = 8;
+    private static final int MAXMEMORY_DIVISOR = 7;
     /** A collection takes time even without data, so a small maxmemory still gets this budget. */
     private static final long MIN_BYTES = 48L << 20;
     /** With this budget, or half of the data, collections cost so little that more memory would be wasted. */
     private static final long AMPLE_BYTES = 512L << 20;
-    /** The budget of a full heap is the heap divided by this. */
-    private static final int FULL_HEAP_DIVISOR = 32;
+    /** About what collections leave besides the memory that is counted. */
+    private static final long UNCOUNTED_BYTES = 48L << 20;
+
+    private static final String OPTION = "SoftMaxHeapSize";
+    /** Shenandoah keeps this part of the whole heap for moving objects, and counts it against the soft limit. */
+    private static final double RESERVE = 0.05;
+    /** Shenandoah starts a collection when this part of the soft limit is used, or sooner. */
+    private static final double TRIGGER = 0.9;
 
     private final HotSpotDiagnosticMXBean options = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final long heapBytes = Runtime.getRuntime().maxMemory();
@@ -54,33 +50,33 @@ public final class GcPacing {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
     private final MemoryUse memory;
-    private long budgetBytes; // 0 before the first tick
+    private long softMaxBytes; // 0 before the first tick
 
     private GcPacing(MemoryUse memory) {
         this.memory = memory;
     }
 
-    /** The pacing of a JVM that nothing else uses. Returns nothing if the JVM was started with other flags. */
+    /** The pacing of a JVM that nothing else uses. Returns nothing for other collectors, or if the user set a limit. */
     public static Optional<GcPacing> ofJvm(MemoryUse memory) {
-        boolean hasFlags = JvmOptions.isOn("UseShenandoahGC")
-                && JvmOptions.value("ShenandoahGCHeuristics").equals(Optional.of("compact"))
-                && JvmOptions.value("ShenandoahMinFreeThreshold").equals(Optional.of("0"));
-        return hasFlags ? Optional.of(new GcPacing(memory)) : Optional.empty();
+        boolean isOurs = JvmOptions.isOn("UseShenandoahGC")
+                && ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                        .noneMatch(flag -> flag.contains(OPTION));
+        return isOurs ? Optional.of(new GcPacing(memory)) : Optional.empty();
     }
 
     /**
-     * The bytes to allocate between two collections. Most of the free heap stays for what is allocated and moved during
-     * a collection. Otherwise the collector would have to stop the node.
+     * The use of the heap at which a collection should start.
      *
      * @param maxBytes maxmemory, or 0
-     * @param usedBytes what the last collection has left, or the data if that is more
+     * @param leftBytes what the last collection has left. A trigger below that would cause collections without a break
      */
-    static long budgetBytes(long maxBytes, long usedBytes, long heapBytes) {
-        long wanted = Math.max(AMPLE_BYTES, usedBytes / 2);
+    static long triggerBytes(long maxBytes, long countedBytes, long leftBytes) {
+        long budgetBytes = Math.max(AMPLE_BYTES, countedBytes / 2);
         if (maxBytes > 0) {
-            wanted = Math.min(wanted, Math.max(MIN_BYTES, maxBytes / MAXMEMORY_DIVISOR));
+            budgetBytes = Math.min(budgetBytes, Math.max(MIN_BYTES, maxBytes / MAXMEMORY_DIVISOR));
         }
-        return Math.min(wanted, Math.max((heapBytes - usedBytes) / 4, heapBytes / FULL_HEAP_DIVISOR));
+        // New data uses up the budget too, because the collection must move it out of regions with garbage.
+        return Math.max(Math.min(leftBytes, countedBytes + UNCOUNTED_BYTES) + budgetBytes, leftBytes + budgetBytes / 2);
     }
 
     /** Must be called several times a second, also while the node loads its data. */
@@ -88,11 +84,11 @@ public final class GcPacing {
         long leftBytes = pools.stream()
                 .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                 .sum();
-        long wanted = budgetBytes(memory.rules().maxBytes(), Math.max(leftBytes, memory.usedBytes()), heapBytes);
-        if (Math.abs(wanted - budgetBytes) > budgetBytes / 5) { // after each change, the JVM gives back free pages
-            budgetBytes = wanted;
-            long softMaxBytes = Math.min(heapBytes, wanted * 100 / PERCENT_OF_SOFT_MAX);
-            options.setVMOption("SoftMaxHeapSize", Long.toString(softMaxBytes));
+        long triggerBytes = triggerBytes(memory.rules().maxBytes(), memory.usedBytes() + memory.logBytes(), leftBytes);
+        long wanted = Math.min(heapBytes, (long) ((triggerBytes + heapBytes * RESERVE) / TRIGGER));
+        if (Math.abs(wanted - softMaxBytes) > MIN_BYTES / 8) {
+            softMaxBytes = wanted;
+            options.setVMOption(OPTION, Long.toString(wanted));
         }
     }
 }

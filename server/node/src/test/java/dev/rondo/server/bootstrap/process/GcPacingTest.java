@@ -5,27 +5,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.api.Test;
 
 class GcPacingTest {
-    private static long budgetMb(long maxMb, long usedMb, long heapMb) {
-        return GcPacing.budgetBytes(maxMb << 20, usedMb << 20, heapMb << 20) >> 20;
+    private static long triggerMb(long maxMb, long countedMb, long leftMb) {
+        return GcPacing.triggerBytes(maxMb << 20, countedMb << 20, leftMb << 20) >> 20;
     }
 
     @Test
-    void theBudgetFollowsMaxmemoryAndNotTheHeap() {
-        assertEquals(75, budgetMb(600, 600, 2000));
-        assertEquals(75, budgetMb(600, 600, 200_000));
-        assertEquals(750, budgetMb(6000, 6000, 200_000));
-        assertEquals(48, budgetMb(1, 1, 2000));
+    void theRoomForGarbageFollowsMaxmemory() {
+        assertEquals(848, triggerMb(700, 700, 750));
+        assertEquals(8048, triggerMb(7000, 7000, 7300));
+        assertEquals(78, triggerMb(1, 1, 30));
     }
 
     @Test
     void aNodeWithLittleDataStaysSmall() {
-        assertEquals(512, budgetMb(0, 10, 200_000));
-        assertEquals(512, budgetMb(100_000, 10, 200_000));
+        assertEquals(552, triggerMb(0, 10, 40));
+        assertEquals(552, triggerMb(100_000, 10, 40));
     }
 
     @Test
-    void aFullerHeapIsCollectedSooner() {
-        assertEquals(100, budgetMb(0, 624, 1024));
-        assertEquals(32, budgetMb(0, 1100, 1024));
+    void objectsThatNobodyCountsCauseNoEndlessCollections() {
+        assertEquals(2050, triggerMb(700, 700, 2000));
     }
 }

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,6 +186,18 @@ public final class ChunkedString extends StringBytes {
             }
         }
         reply.endBulk();
+    }
+
+    /**
+     * Visits all chunks, unless none was ever shared. Any thread may call it. The chunks can be a moment old, so the
+     * visitor may use only their identity.
+     */
+    public void peekChunksIfShared(Consumer<byte[]> visitor) {
+        for (byte[] chunk : shared == null ? NO_CHUNKS : chunks) {
+            if (chunk != null) {
+                visitor.accept(chunk);
+            }
+        }
     }
 
     /** Gives the chunks that are not shared to the pool. Any further access to the bytes throws. */

@@ -56,6 +56,7 @@ public final class MemoryUse implements MemoryBudget {
     private final AtomicInteger handAngle = new AtomicInteger();
     private final EvictionDebts debts = new EvictionDebts();
     private final ChunkPool chunks = new ChunkPool();
+    private final StoredChunks storedChunks = new StoredChunks();
     private final SyncBudget syncBudget = new SyncBudget(this);
     private final SnapshotBudget snapshotBudget = new SnapshotBudget(this, System::nanoTime);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
@@ -254,6 +255,10 @@ public final class MemoryUse implements MemoryBudget {
     /** The free chunks for long strings. */
     public ChunkPool chunks() {
         return chunks;
+    }
+
+    public StoredChunks storedChunks() {
+        return storedChunks;
     }
 
     /** The room for the data that other nodes send to make a replica complete. */

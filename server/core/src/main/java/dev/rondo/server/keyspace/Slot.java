@@ -401,8 +401,13 @@ public final class Slot extends ReservableLock {
         noteValue(entry, before);
         views.dropped(entry, old == value ? null : old);
         if (old != value) {
-            StringValue.release(old, memory.chunks());
+            release(old);
         }
+    }
+
+    private void release(@Nullable Object value) {
+        memory.storedChunks().removed(entries, value);
+        StringValue.release(value, memory.chunks());
     }
 
     /** Makes a packed string "raw", and fills it with zeros up to a length. Returns false if that can't be packed. */
@@ -460,6 +465,7 @@ public final class Slot extends ReservableLock {
     /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
     private void noteValue(Entry entry, long bytesBefore) {
         long growth = Footprint.account(entry) - bytesBefore;
+        memory.storedChunks().stored(entries, entry.unpacked());
         resized(entry, growth);
         if (expiry.noteParts(entry)) {
             contents.noteExpiry(this);
@@ -601,7 +607,7 @@ public final class Slot extends ReservableLock {
         if (removed.hasExpiry()) {
             countExpiring(removed, -1);
         }
-        StringValue.release(removed.unpacked(), memory.chunks());
+        release(removed.unpacked());
     }
 
     /**
@@ -686,12 +692,14 @@ public final class Slot extends ReservableLock {
         listeners.clearing(key -> true);
         deletions.noteRemoved(this::snapshot);
         reclaim();
-        ClearedEntries cleared = new ClearedEntries(entries, bytes, memory.lazyFree());
+        Records removed = entries;
+        ClearedEntries cleared = new ClearedEntries(removed, bytes, memory.lazyFree());
         if (entries.size() > 0 || views.all().length > 0) {
             entries = new Records(memory.slabs(), index);
         }
         long clearedBytes = bytes;
         resized(-bytes);
+        memory.storedChunks().cleared(removed);
         views.clearing(cleared, clearedBytes);
         cleared.release();
         resizedExpiring(-expiringBytes);

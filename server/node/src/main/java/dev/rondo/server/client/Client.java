@@ -443,6 +443,14 @@ public final class Client implements Caller, Receiver {
         return stateBytes() + connection.pendingInputBytes() + connection.pendingOutputBytes();
     }
 
+    /** The memory without the arrays of {@link Connection#largeOutput}, which others may have too. */
+    public long ownBytes() {
+        return stateBytes()
+                + connection.pendingInputBytes()
+                + connection.smallOutputBytes()
+                + connection.largeOutput().overheadBytes();
+    }
+
     /** The memory without input and output. {@link #stateResized} must follow each change of one of its terms. */
     long stateBytes() {
         Blocked wait = blocked;

@@ -43,7 +43,7 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
     }
 
     /** A large value that is being sent to several clients takes its memory only once. */
-    static long countSharedOnce(Node node, long clientBytes) {
+    private static long countSharedOnce(Node node, long clientBytes) {
         return Math.max(0, clientBytes - node.network().shared.savedBytes());
     }
 

@@ -22,6 +22,7 @@ final class PendingReplies implements Hold {
     private final List<@Nullable Supplier<List<byte[]>>> entries = new ArrayList<>();
 
     private final List<Hold> localHolds = new ArrayList<>();
+    private final List<byte[]> localPieces = new ArrayList<>();
     private int pending;
     private long sizeBytes; // an estimate, which can be far too high
     private long receivedBytes;
@@ -59,6 +60,7 @@ final class PendingReplies implements Hold {
     void add(ReplyWriter replies) {
         List<byte[]> pieces = replies.pieces();
         entries.add(() -> pieces);
+        localPieces.addAll(pieces);
         sizeBytes += replies.size();
     }
 
@@ -66,6 +68,7 @@ final class PendingReplies implements Hold {
     void add(Hold hold) {
         localHolds.add(hold);
         entries.add(hold::pieces);
+        localPieces.addAll(hold.replies());
         sizeBytes += hold.sizeBytes();
     }
 
@@ -74,10 +77,10 @@ final class PendingReplies implements Hold {
         return pending == 0 && !session.isDisconnected() && localHolds.stream().allMatch(Hold::isSettled);
     }
 
-    /** Nothing is known before the replies are there. Then {@link #pieces} delivers them. */
+    /** Only the replies of this node are known early. {@link #pieces} delivers all. */
     @Override
     public List<byte[]> replies() {
-        return List.of();
+        return List.copyOf(localPieces);
     }
 
     @Override

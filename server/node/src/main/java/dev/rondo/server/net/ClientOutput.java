@@ -169,8 +169,18 @@ final class ClientOutput {
 
     /** Bytes in all three places. Any thread may call it. */
     long pendingBytes() {
+        return smallBytes() + large().bytes();
+    }
+
+    /** Any thread may call it. */
+    LargeOutput large() {
+        return held.large();
+    }
+
+    /** As {@link #pendingBytes}, without the {@link #large} arrays. */
+    long smallBytes() {
         ChannelOutboundBuffer queue = queue();
-        return pushes.bytes() + held.bytes() + (queue == null ? 0 : queue.totalPendingWriteBytes());
+        return pushes.bytes() + held.smallBytes() + (queue == null ? 0 : queue.totalPendingWriteBytes());
     }
 
     /** The number of buffers that wait in Netty's queue. Any thread may call it. */

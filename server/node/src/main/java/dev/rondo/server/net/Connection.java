@@ -136,6 +136,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return output.pendingBytes();
     }
 
+    /** As {@link #pendingOutputBytes}, without the {@link #largeOutput}. */
+    public long smallOutputBytes() {
+        return output.smallBytes();
+    }
+
+    public LargeOutput largeOutput() {
+        return output.large();
+    }
+
     /** The number of buffers that wait in the socket's queue. */
     public int pendingOutputPieces() {
         return output.pendingPieces();

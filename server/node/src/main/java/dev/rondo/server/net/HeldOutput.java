@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * client has not taken yet. It stays on the heap, and large strings are not copied. Only the next chunk takes direct
  * memory, which would run out if many clients did not read.
  *
- * <p>Confined to the connection's event loop, apart from {@link #bytes}.
+ * <p>Confined to the connection's event loop, unless a method says otherwise.
  */
 final class HeldOutput {
     static final int CHUNK_BYTES = 64 * 1024;
@@ -31,7 +31,7 @@ final class HeldOutput {
         }
     }
 
-    private final SharedBytes shared;
+    private final LargeOutput large;
     private final Deque<Part> parts = new ArrayDeque<>();
     /** Number of bytes of the first part that were sent. */
     private int sent;
@@ -40,10 +40,10 @@ final class HeldOutput {
     private long releasedHolds;
     private boolean tooMuch;
     private long heldBytes;
-    private volatile long bytes; // copy of heldBytes for other threads
+    private volatile long smallBytes;
 
     HeldOutput(SharedBytes shared) {
-        this.shared = shared;
+        this.large = new LargeOutput(shared);
     }
 
     boolean isEmpty() {
@@ -52,7 +52,17 @@ final class HeldOutput {
 
     /** The size in bytes, which includes large strings as if they were copied. Any thread may call it. */
     long bytes() {
-        return bytes;
+        return smallBytes + large.bytes();
+    }
+
+    /** The size without the {@link #large} arrays. Any thread may call it. */
+    long smallBytes() {
+        return smallBytes;
+    }
+
+    /** Any thread may call it. */
+    LargeOutput large() {
+        return large;
     }
 
     /** The number of holds that were ever added. */
@@ -90,7 +100,7 @@ final class HeldOutput {
     private void added(Part part) {
         for (byte[] array : part.arrays) {
             if (array.length >= ReplyWriter.LARGE_BYTES) {
-                shared.use(array);
+                large.add(array);
             }
         }
         resized(part.sizeBytes);
@@ -102,7 +112,7 @@ final class HeldOutput {
         releasedHolds += part.hold == null ? 0 : 1;
         for (byte[] array : part.arrays) {
             if (array.length >= ReplyWriter.LARGE_BYTES) {
-                shared.leave(array);
+                large.remove(array);
             }
         }
         resized(-part.sizeBytes);
@@ -110,7 +120,7 @@ final class HeldOutput {
 
     private void resized(int byBytes) {
         heldBytes += byBytes;
-        bytes = heldBytes;
+        smallBytes = heldBytes - large.bytes();
     }
 
     /** Returns the next bytes that may leave, at most one chunk; null if there are none. */

@@ -9,10 +9,15 @@ import dev.rondo.server.WireClient;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.net.tls.TestAuthority;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that together take too much memory are disconnected, largest first. */
 class ClientEvictorTest {
@@ -35,8 +40,8 @@ class ClientEvictorTest {
         try (PlainNode node = new PlainNode("maxmemory-clients", "30mb")) {
             WireClient modest = node.connect();
             for (int i = 0; i < 8; i++) {
-                assertEquals("OK", modest.call("SET", "large" + i, "v".repeat(VALUE_BYTES)));
-                node.connect().send("GET", "large" + i);
+                assertEquals(1L, modest.call("RPUSH", "large" + i, "v".repeat(VALUE_BYTES)));
+                node.connect().send("LINDEX", "large" + i, "0");
             }
             await().until(() -> !info(modest, "evicted_clients").equals("evicted_clients:0"));
             await().until(() -> info(modest, "connected_clients").compareTo("connected_clients:6") < 0);
@@ -53,6 +58,63 @@ class ClientEvictorTest {
 
     private static void awaitEviction(WireClient client) {
         await().until(() -> info(client, "evicted_clients").equals("evicted_clients:1"));
+    }
+
+    /** Returns a client that has asked for the new string "large", and has read nothing. */
+    private static WireClient askForLargeString(PlainNode node, WireClient admin, String request) {
+        admin.call("SETRANGE", "large", Integer.toString(VALUE_BYTES - 1), "v");
+        WireClient reader = node.connect();
+        reader.call("CLIENT", "SETNAME", "reader");
+        reader.send(request.split(" "));
+        Pattern waiting = Pattern.compile("name=reader .* omem=\\d{7}");
+        await().pollInterval(Duration.ofMillis(1)).until(() -> waiting.matcher((String) admin.call("CLIENT", "LIST"))
+                .find());
+        admin.call("CONFIG", "SET", "maxmemory-clients", "1mb");
+        evictSmallerClient(node);
+        return reader;
+    }
+
+    private static boolean hasReader(WireClient admin) {
+        return admin.call("CLIENT", "LIST").toString().contains("name=reader");
+    }
+
+    /** Shows that the evictor has run. It closes larger clients first. */
+    private static void evictSmallerClient(PlainNode node) {
+        WireClient blocked = node.connect();
+        blocked.send("BLPOP", "k".repeat(1 << 20), "0");
+        assertTrue(blocked.isClosedByServer());
+    }
+
+    @Test
+    void aStringAboveTheLimitReachesTheClientThatRemovesIt() {
+        try (PlainNode node = PlainNode.withClock(() -> 1)) {
+            WireClient admin = node.connect();
+            for (String request : List.of("GETDEL large", "GETSET large new")) {
+                WireClient reader = askForLargeString(node, admin, request);
+                assertEquals(VALUE_BYTES, reader.read().toString().length());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL moved", "SET moved new", "FLUSHALL"})
+    void anUnreadStringCountsOnlyAfterItsKeyHasLostIt(String removal) {
+        AtomicLong nowMs = new AtomicLong(1);
+        try (PlainNode node = PlainNode.withClock(nowMs::get)) {
+            WireClient admin = node.connect();
+            askForLargeString(node, admin, "GET large");
+            admin.call("RENAME", "large", "moved");
+            nowMs.addAndGet(ClientEvictor.STALL_MS);
+            evictSmallerClient(node);
+            assertTrue(hasReader(admin));
+
+            admin.call(removal.split(" "));
+
+            await().until(() -> {
+                nowMs.addAndGet(ClientEvictor.STALL_MS);
+                return !hasReader(admin);
+            });
+        }
     }
 
     private static WireClient withLargeList(PlainNode node) {
@@ -161,10 +223,10 @@ class ClientEvictorTest {
     void oneValueForManyClientsTakesItsMemoryOnce() {
         try (PlainNode node = new PlainNode("maxmemory-clients", "30mb")) {
             WireClient modest = node.connect();
-            modest.call("SET", "large", "v".repeat(VALUE_BYTES));
+            modest.call("HSET", "large", "f", "v".repeat(VALUE_BYTES));
             List<WireClient> deaf = IntStream.range(0, 10)
                     .mapToObj(i -> node.connect())
-                    .peek(client -> client.send("GET", "large"))
+                    .peek(client -> client.send("HGET", "large", "f"))
                     .toList();
             for (WireClient client : deaf) {
                 assertEquals(VALUE_BYTES, client.read().toString().length());

@@ -138,6 +138,7 @@ class HeapBudgetIT {
         client.command("SETRANGE", "k", "50000000", "x");
         assertEquals(Reply.status("OK"), client.command("SAVE"));
         assertFalse(client.command("DUMP", "k").isError());
+        assertEquals(50_000_000, client.command("GET", "k").asText().indexOf('x'));
         assertEquals(50_000_000, client.command("GETDEL", "k").asText().indexOf('x'));
     }
 

@@ -66,13 +66,16 @@ class OutOfHeapTest {
         }
     }
 
+    /** After one error, the collector may find a free region again. The node would then rightly go on. */
     private static void fillTheHeap() {
-        try {
-            while (true) {
+        int failuresInARow = 0;
+        while (failuresInARow < 2) {
+            try {
                 ballast = new Object[] {ballast, new byte[4096]};
+                failuresInARow = 0;
+            } catch (OutOfMemoryError e) {
+                failuresInARow++;
             }
-        } catch (OutOfMemoryError e) {
-            // The heap stays full.
         }
     }
 

@@ -34,7 +34,7 @@ public final class SeparateJvm {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertTrue(process.waitFor(2, TimeUnit.MINUTES), "it ends");
+            assertTrue(process.waitFor(2, TimeUnit.MINUTES), "it ends, after " + Files.readString(output));
             assertEquals(exitCode, process.exitValue(), Files.readString(output));
             return Files.readString(output);
         } finally {

@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +30,18 @@ final class CrashClient {
 
     private static final int DATABASES = 2;
     private static final int MAX_AT_ONCE = 4;
+    private static final int FIRST_WRITES = 10;
     private static final long JOIN_TIMEOUT_MS = 30_000;
 
     private final String name;
     private final CrashKeys keys;
     private final SplittableRandom random;
     private final List<CrashWrite> writes = new ArrayList<>();
+    private final Semaphore answered = new Semaphore(0); // a permit for each write with a reply
     private Map<String, String> before;
     private volatile boolean mayFail;
     private @Nullable Thread thread;
-    private String error = "";
+    private volatile String error = "";
 
     CrashClient(int number, SplittableRandom random) {
         this.name = "client " + number;
@@ -49,11 +53,19 @@ final class CrashClient {
     void start(ServerProcess server) {
         before = keys.values();
         writes.clear();
+        answered.drainPermits();
         error = "";
         mayFail = false;
         RespConnection connection = server.connect();
         thread = new Thread(() -> write(connection), name);
         thread.start();
+    }
+
+    /** Waits for the first replies. A server that has just started may need longer for them than a whole round. */
+    void awaitFirstWrites() throws InterruptedException {
+        if (!answered.tryAcquire(FIRST_WRITES, JOIN_TIMEOUT_MS, TimeUnit.MILLISECONDS)) {
+            throw new IllegalStateException(name + " can't write. " + error);
+        }
     }
 
     /** Tells the client that the crash may happen from now on. */
@@ -85,6 +97,7 @@ final class CrashClient {
                 connection.flush();
                 for (CrashWrite write : writes.subList(from, writes.size())) {
                     await(write, connection);
+                    answered.release();
                 }
             }
         } catch (UncheckedIOException e) {

@@ -116,6 +116,9 @@ final class CrashRun implements AutoCloseable {
         Thread rewriter = rewriter(rewrites);
         clients.forEach(client -> client.start(server));
         rewriter.start();
+        for (CrashClient client : clients) {
+            client.awaitFirstWrites();
+        }
         LockSupport.parkNanos(Duration.ofMillis(afterMs).toNanos());
         clients.forEach(CrashClient::expectCrash);
         Moment moment = new Moment(fsync, System.nanoTime(), isPowerCut && random.nextBoolean());

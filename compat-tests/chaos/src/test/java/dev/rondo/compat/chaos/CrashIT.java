@@ -28,7 +28,6 @@ class CrashIT {
         List<String> violations =
                 all.stream().flatMap(crash -> crash.violations().stream()).toList();
         assertEquals(List.of(), violations, "seed " + crashes.seed);
-        assertTrue(all.stream().mapToInt(Crash::acknowledged).sum() > 100, all::toString);
         assertTrue(all.stream().mapToInt(Crash::rewrites).sum() > 0, all::toString);
     }
 }

@@ -21,11 +21,13 @@ public final class GcPacing {
             "-XX:ShenandoahGarbageThreshold=10",
             "-XX:ShenandoahUncommitDelay=10000",
             // The allocation buffers of threads would grow with the heap, and use up the budget while they are empty.
+            // ResizeTLAB must stay on. Without it, each thread takes a whole region of the reserve in each collection.
             "-XX:TLABSize=128k",
-            "-XX:-ResizeTLAB",
             // A region must hold many slabs, and the budget many regions. Otherwise partly used ones waste much.
             "-XX:ShenandoahMinRegionSize=2m",
             "-XX:ShenandoahTargetNumRegions=8192",
+            // A heap that runs out stops the whole node. It is better that the threads that allocate much wait.
+            "-XX:ShenandoahPacingMaxDelay=100",
             // The C library would keep some 40 MB that the compiler has freed.
             "-XX:TrimNativeHeapInterval=5000");
 

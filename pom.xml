@@ -45,7 +45,9 @@
     <selenium.version>4.53.0</selenium.version>
     <guava.version>33.8.0-jre</guava.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
-    <jackson.version>2.20.0</jackson.version>
+    <jackson.version>2.23.0</jackson.version>
+    <t-digest.version>3.3</t-digest.version>
+    <re2j.version>1.8</re2j.version>
     <fabric8.version>7.4.0</fabric8.version>
     <gson.version>2.14.0</gson.version>
     <maven-artifact.version>3.9.6</maven-artifact.version>
@@ -105,6 +107,11 @@
       <dependency>
         <groupId>dev.rondo</groupId>
         <artifactId>rondo-types</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-modules</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -187,6 +194,11 @@
         <artifactId>bcprov-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
       <!-- S3 over the JDK's HTTP client, which needs no further library. -->
       <dependency>
         <groupId>software.amazon.awssdk</groupId>
@@ -246,6 +258,21 @@
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>${jackson.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.tdunning</groupId>
+        <artifactId>t-digest</artifactId>
+        <version>${t-digest.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.ning</groupId>
@@ -615,7 +642,7 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <includes>
-                <include>%regex[.*/(resp|rdb|keyspace|command|types|lua|raft/core|failover)/.*Test.class]</include>
+                <include>%regex[.*/(resp|rdb|keyspace|command|types|modules|lua|raft/core|failover)/.*Test.class]</include>
                 <include>%regex[.*/(acl|config|scripting|replication|gateway|docs)/.*Test.class]</include>
                 <include>GuaranteesTest, PromisesTest, ArchitectureTest</include>
               </includes>

@@ -18,6 +18,7 @@
   <modules>
     <module>core</module>
     <module>types</module>
+    <module>modules</module>
     <module>lua</module>
     <module>raft</module>
     <module>node</module>

@@ -106,6 +106,10 @@
         </dependency>
         <dependency>
           <groupId>dev.rondo</groupId>
+          <artifactId>rondo-modules</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
           <artifactId>rondo-lua</artifactId>
         </dependency>
         <dependency>

@@ -21,6 +21,10 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-modules</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-lua</artifactId>
     </dependency>
     <dependency>
@@ -49,6 +53,11 @@
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-javalite</artifactId>
+    </dependency>
+    <!-- Reads the private keys that OpenSSL writes. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

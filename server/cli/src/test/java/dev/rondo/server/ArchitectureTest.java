@@ -19,6 +19,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.types.BuiltIns;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -65,6 +66,7 @@ class ArchitectureTest {
             // Only the assembly knows these, and so the rest knows data types only through their seam.
             List.of(
                     "types",
+                    "modules",
                     "cluster",
                     "gateway",
                     "relay",
@@ -143,7 +145,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule dataTypesKnowNoNetworkNoClockAndNoThreads = noClasses()
             .that()
-            .resideInAnyPackage(SERVER + "types..", SERVER + "encoding..")
+            .resideInAnyPackage(SERVER + "types..", SERVER + "modules..", SERVER + "encoding..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -168,10 +170,14 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule commandsKnowKeysOnlyByTheirNames = noClasses()
             .that()
-            .resideInAPackage(SERVER + "types..")
+            .resideInAnyPackage(SERVER + "types..", SERVER + "modules..")
             .should()
             .callMethod(Entry.class, "key")
             .because("a stored key includes its database; Entry.name is for replies and effects");
+
+    @ArchTest
+    static final ArchRule whoeverReadsValuesKnowsThoseOfModules =
+            noClasses().should().getField(BuiltIns.class, "TYPES").because("bootstrap.AllTypes is there for them");
 
     /** Claims lives for one command, and a slot drops its UnpackedEntries when it is unlocked. */
     @ArchTest

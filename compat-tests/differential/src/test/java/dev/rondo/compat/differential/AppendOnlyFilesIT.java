@@ -8,6 +8,7 @@ import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
 import dev.rondo.server.persistence.aof.file.AofReader;
@@ -15,7 +16,6 @@ import dev.rondo.server.persistence.aof.file.AofWriter;
 import dev.rondo.server.persistence.aof.file.FsyncPolicy;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -137,7 +137,7 @@ class AppendOnlyFilesIT {
         assertTrue(AofReader.beginsWithSnapshot(base));
         List<String> keys = new ArrayList<>();
         try (InputStream in = Files.newInputStream(base)) {
-            RdbFileReader.read(in, Files.size(base), BuiltIns.TYPES, new RdbFileReader.Visitor() {
+            RdbFileReader.read(in, Files.size(base), AllTypes.TYPES, new RdbFileReader.Visitor() {
                 @Override
                 public void key(byte[] key, Object value, long expireAtMs) {
                     keys.add(Ascii.string(key));

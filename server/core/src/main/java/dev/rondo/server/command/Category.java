@@ -12,6 +12,7 @@ public enum Category {
     LIST,
     HASH,
     STRING,
+    ARRAY,
     BITMAP,
     HYPERLOGLOG,
     GEO,
@@ -24,7 +25,15 @@ public enum Category {
     DANGEROUS,
     CONNECTION,
     TRANSACTION,
-    SCRIPTING;
+    SCRIPTING,
+
+    // In Redis, modules add these.
+    JSON,
+    BLOOM,
+    CUCKOO,
+    CMS,
+    TOPK,
+    TDIGEST;
 
     /** The name that follows '@' in ACL rules. */
     public String redisName() {

@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Commands on keys that belong together, with their documentation. */
 public interface CommandFamily {
@@ -10,6 +11,11 @@ public interface CommandFamily {
 
     /** The groups of COMMAND DOCS. The text of each is the file {@code <group>.txt} in the folder of this class. */
     List<String> docGroups();
+
+    /** The module that has these commands in Redis; null if they belong to Redis itself. */
+    default @Nullable RedisModule module() {
+        return null;
+    }
 
     /** Joins the declarations of several classes. */
     @SafeVarargs

@@ -66,7 +66,7 @@ public final class CommandSpec {
     private final String name;
     private final String fullName;
     private final int arity;
-    private int flags;
+    private long flags;
     private final Set<Category> categories = EnumSet.noneOf(Category.class);
     private final List<KeySpec> keySpecs = new ArrayList<>(1);
     private @Nullable Function<byte[][], int @Nullable []> keyFinder;
@@ -90,6 +90,7 @@ public final class CommandSpec {
     private Function<byte[][], byte @Nullable []> keyPattern = arguments -> null;
     private @Nullable BlockTimeout blockTimeout;
     private @Nullable Body aofReplay;
+    private @Nullable RedisModule module;
     private int id = -1;
     private @Nullable SlotUse slotUse;
     private Body body = call -> {
@@ -391,6 +392,20 @@ public final class CommandSpec {
             }
         }
         return result;
+    }
+
+    /** Assigns the command and its subcommands to the {@link CommandFamily#module} of their family. */
+    public void belongsTo(RedisModule owner) {
+        module = owner;
+        flags(Flag.MODULE);
+        if (is(Flag.WRITE)) {
+            flags(Flag.NEW_EFFECT);
+        }
+        subcommands.values().forEach(sub -> sub.belongsTo(owner));
+    }
+
+    public @Nullable RedisModule module() {
+        return module;
     }
 
     public Set<Category> categories() {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** All commands of a server by name, ignoring case. Immutable after construction. Lookups do not allocate. */
@@ -20,8 +21,13 @@ public final class CommandTable {
     private final List<CommandSpec> all = new ArrayList<>();
     private final @Nullable CommandSpec[] index = new CommandSpec[INDEX_SIZE];
     private final byte[][] names = new byte[INDEX_SIZE][];
+    private final List<RedisModule> modules;
 
     public CommandTable(Collection<CommandSpec> commands) {
+        modules = commands.stream()
+                .flatMap(spec -> Stream.ofNullable(spec.module()))
+                .distinct()
+                .toList();
         for (CommandSpec spec : commands) {
             if (byName.put(spec.name(), spec) != null) {
                 throw new IllegalArgumentException("declared twice: " + spec.name());
@@ -96,6 +102,11 @@ public final class CommandTable {
     /** The commands, without subcommands. */
     public Collection<CommandSpec> commands() {
         return byName.values();
+    }
+
+    /** The modules that have commands in this table. */
+    public List<RedisModule> modules() {
+        return modules;
     }
 
     /** The number of commands and subcommands. */

@@ -12,6 +12,7 @@ public enum EventClass {
     EVICTED('e'),
     STREAM('t'),
     MODULE('d'),
+    ARRAY('a'),
     NEW('n'),
     KEY_MISS('m');
 

@@ -7,6 +7,7 @@ public enum Flag {
     WRITE,
     READONLY,
     DENYOOM,
+    MODULE,
     ADMIN,
     PUBSUB,
     NOSCRIPT,
@@ -35,12 +36,14 @@ public enum Flag {
     ENDLESS_REPLY,
     /** It fails like a write while the disk fails, so that monitoring notices the fault. */
     HEALTH_CHECK,
+    /** Nodes of an older cluster version could not apply its effect. See {@link Call#requireUpgradedCluster}. */
+    NEW_EFFECT,
     /** It waits for another server. */
     NETWORK_IO,
     /** Its first argument is the database for later commands. */
     SELECTS_DATABASE;
 
-    final int bit = 1 << ordinal();
+    final long bit = 1L << ordinal();
 
     /** Whether COMMAND INFO omits the flag. */
     public boolean isHidden() {

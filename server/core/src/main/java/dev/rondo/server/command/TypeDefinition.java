@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The interface that a new data type implements: how its values are stored, and its commands. One line in {@code
- * types.BuiltIns} registers it. See "Add a type" in CONTRIBUTING.md.
+ * modules.Modules} registers it. See "Add a type" in CONTRIBUTING.md.
  *
  * @param <V> the class of the values
  */

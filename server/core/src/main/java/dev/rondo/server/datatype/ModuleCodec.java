@@ -1,6 +1,7 @@
 package dev.rondo.server.datatype;
 
 import dev.rondo.server.rdb.ModuleId;
+import dev.rondo.server.rdb.ModuleParts;
 import dev.rondo.server.rdb.ModuleReader;
 import dev.rondo.server.rdb.ModuleWriter;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -53,6 +54,21 @@ public class ModuleCodec<V extends Value> implements ValueCodec<V> {
         ModuleWriter fields = new ModuleWriter(id, out);
         saver.accept(value, fields);
         fields.end();
+    }
+
+    @Override
+    public final ModuleParts parts(V value, RdbWriter out) {
+        return new ModuleParts(id, fields -> saver.accept(value, fields), out);
+    }
+
+    @Override
+    public ItemWriter itemWriter(V value) {
+        return new EncodedItems.Writer<>(this, value);
+    }
+
+    @Override
+    public ItemReader itemReader(int type) {
+        return new EncodedItems.Reader(this);
     }
 
     @Override

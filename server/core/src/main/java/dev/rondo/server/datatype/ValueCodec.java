@@ -4,6 +4,7 @@ import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.rdb.ValueParts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -39,16 +40,17 @@ public interface ValueCodec<V> {
         write(value, out);
     }
 
-    /**
-     * Begins to write a value in pieces; see {@link PieceWriter}. The default encodes the whole value at once, and
-     * sends the bytes in pieces. A type with huge values overrides this method and {@link #itemReader}.
-     */
-    default ItemWriter itemWriter(V value) {
-        return new EncodedItems.Writer<>(this, value);
+    /** As {@link #write}, for a snapshot's copy of a large value. By default there is only one part. */
+    default ValueParts parts(V value, RdbWriter out) {
+        return () -> {
+            write(value, out);
+            return false;
+        };
     }
 
+    /** Begins to write a value in pieces; see {@link PieceWriter}. */
+    ItemWriter itemWriter(V value);
+
     /** Begins to read the items of a value for which {@link #typeOf} has returned this type. */
-    default ItemReader itemReader(int type) {
-        return new EncodedItems.Reader(this, type);
-    }
+    ItemReader itemReader(int type);
 }

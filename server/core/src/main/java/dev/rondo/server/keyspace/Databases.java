@@ -21,7 +21,7 @@ public final class Databases {
     private final Slot.Role roleOfNewSlots;
     private final DataTypes types;
     private final boolean isSharded;
-    private final BooleanSupplier allowsOthers;
+    private final BooleanSupplier isUpgraded;
     private final TrackingTable tracking = new TrackingTable();
     private final MemoryUse memory = new MemoryUse();
     private final AtomicInteger flushes = new AtomicInteger();
@@ -46,16 +46,16 @@ public final class Databases {
      * Creates the databases of a node in a sharded cluster.
      *
      * @param count limits only the clients of this node. The slots take the keys of any database from other nodes
-     * @param allowsOthers whether all nodes can take keys of other databases than 0
+     * @param isUpgraded see {@link #isUpgraded}
      */
-    public static Databases sharded(int count, DataTypes types, BooleanSupplier allowsOthers) {
-        return new Databases(count, Slot.Role.ABSENT, types, true, allowsOthers);
+    public static Databases sharded(int count, DataTypes types, BooleanSupplier isUpgraded) {
+        return new Databases(count, Slot.Role.ABSENT, types, true, isUpgraded);
     }
 
     private Databases(
-            int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded, BooleanSupplier allowsOthers) {
+            int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded, BooleanSupplier isUpgraded) {
         this.isSharded = isSharded;
-        this.allowsOthers = allowsOthers;
+        this.isUpgraded = isUpgraded;
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
         this.types = types;
@@ -171,14 +171,14 @@ public final class Databases {
         return isSharded;
     }
 
-    /** False while the cluster may have nodes that know only database 0. */
-    public boolean allowsOthers() {
-        return allowsOthers.getAsBoolean();
+    /** False while the cluster may have nodes that know only database 0, and nothing of Redis 8. */
+    public boolean isUpgraded() {
+        return isUpgraded.getAsBoolean();
     }
 
     /** Whether clients may use a database. */
     public boolean isSelectable(long number) {
-        return number == 0 || number > 0 && number < count() && allowsOthers();
+        return number == 0 || number > 0 && number < count() && isUpgraded();
     }
 
     /** The number of databases that can take keys from files and from other nodes. */

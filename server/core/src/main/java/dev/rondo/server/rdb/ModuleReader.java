@@ -1,5 +1,9 @@
 package dev.rondo.server.rdb;
 
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringValue;
+
 /** Reads the fields of one module value; see {@link ModuleWriter}. A field of another kind is an error. */
 public final class ModuleReader {
     private final RdbReader in;
@@ -40,6 +44,23 @@ public final class ModuleReader {
     public byte[] readString() throws RdbFormatException {
         expect(ModuleWriter.STRING);
         return in.readStringBytes();
+    }
+
+    /** Reads a string that can be huge. */
+    public ChunkedString readChunks() throws RdbFormatException {
+        expect(ModuleWriter.STRING);
+        Object string = in.readString();
+        if (string instanceof ChunkedString large) {
+            return large;
+        }
+        ChunkedString small = new ChunkedString();
+        small.append(StringValue.view(string), ChunkPool.NONE);
+        return small;
+    }
+
+    /** See {@link RdbReader#requireRoom}. */
+    public void requireRoom(long bytes) {
+        in.requireRoom(bytes);
     }
 
     /** Checks that the value has no more fields. */

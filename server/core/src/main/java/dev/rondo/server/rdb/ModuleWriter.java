@@ -1,5 +1,8 @@
 package dev.rondo.server.rdb;
 
+import dev.rondo.server.encoding.ChunkedString;
+import java.util.function.Consumer;
+
 /**
  * Writes the fields of one module value, as RedisModule_SaveSigned and its siblings do. An opcode precedes each field,
  * so a reader can skip a value without knowing its type.
@@ -13,10 +16,16 @@ public final class ModuleWriter {
     static final int STRING = 5;
 
     private final RdbWriter out;
+    private final Consumer<ChunkedString> chunks;
 
     /** Begins a value with its id. */
     public ModuleWriter(ModuleId id, RdbWriter out) {
+        this(id, out, out::writeString);
+    }
+
+    ModuleWriter(ModuleId id, RdbWriter out, Consumer<ChunkedString> chunks) {
         this.out = out;
+        this.chunks = chunks;
         out.writeLength(id.bits());
     }
 
@@ -39,6 +48,12 @@ public final class ModuleWriter {
     public void writeString(byte[] value) {
         out.writeLength(STRING);
         out.writeString(value);
+    }
+
+    /** Writes a string that can be huge. Snapshots and full syncs share its chunks, and make no copy. */
+    public void writeString(ChunkedString value) {
+        out.writeLength(STRING);
+        chunks.accept(value);
     }
 
     /** Ends the value. */

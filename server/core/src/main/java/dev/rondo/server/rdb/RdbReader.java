@@ -47,7 +47,7 @@ public final class RdbReader {
     public static final int MAX_ARRAY = Integer.MAX_VALUE - 16;
 
     /** Bytes that need not fit into memory together. */
-    interface Source {
+    public interface Source {
         /** The number of bytes that {@link #read} has not returned yet. */
         long remaining();
 
@@ -71,7 +71,7 @@ public final class RdbReader {
         this.end = to;
     }
 
-    RdbReader(Source source) {
+    public RdbReader(Source source) {
         this.source = source;
         this.bytes = new byte[WINDOW_BYTES];
     }
@@ -79,6 +79,11 @@ public final class RdbReader {
     /** Announces the memory that values will take beyond their encoded size. The receiver may throw. */
     void beforeExpanding(LongConsumer newRoom) {
         room = newRoom;
+    }
+
+    /** Must be called before a value takes much more memory than its encoding. Rejects a RESTORE that has no room. */
+    public void requireRoom(long moreBytes) {
+        room.accept(moreBytes);
     }
 
     /**

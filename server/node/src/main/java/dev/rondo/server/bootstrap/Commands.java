@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
 import dev.rondo.server.command.admin.DebugCommands;
@@ -38,12 +39,19 @@ public final class Commands {
      * @param maxStringBytes maximum length of a string (proto-max-bulk-len)
      */
     public static List<CommandSpec> ofData(LongSupplier maxStringBytes) {
-        return ofData(BuiltIns.families(BuiltIns.DEFINITIONS, maxStringBytes));
+        return ofData(BuiltIns.families(AllTypes.DEFINITIONS, maxStringBytes));
     }
 
     static List<CommandSpec> ofData(List<CommandFamily> families) {
         List<CommandSpec> all = new ArrayList<>();
-        families.forEach(family -> all.addAll(family.commands()));
+        for (CommandFamily family : families) {
+            List<CommandSpec> commands = family.commands();
+            RedisModule module = family.module();
+            if (module != null) {
+                commands.forEach(spec -> spec.belongsTo(module));
+            }
+            all.addAll(commands);
+        }
         all.addAll(TransactionCommands.commands());
         return all;
     }
@@ -60,7 +68,7 @@ public final class Commands {
         all.addAll(new AclCommands(parts).commands());
         all.addAll(new DebugCommands(parts).commands());
         all.addAll(new MemoryCommands(parts).commands());
-        all.addAll(ModuleCommands.commands());
+        all.addAll(ModuleCommands.commands(() -> parts.node().get().commands()));
         all.addAll(new SnapshotCommands(parts).commands());
         all.addAll(new MigrateCommand(parts).commands());
 

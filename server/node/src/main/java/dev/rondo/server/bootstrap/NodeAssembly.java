@@ -173,7 +173,7 @@ final class NodeAssembly {
 
         DataTypes types = new DataTypes(hooks.types());
         Databases databases = isSharded()
-                ? Databases.sharded(config.get(Config.DATABASES), types, this::allNodesKnowDatabases)
+                ? Databases.sharded(config.get(Config.DATABASES), types, this::isUpgraded)
                 : new Databases(config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
@@ -674,7 +674,7 @@ final class NodeAssembly {
                 this::slotLeft);
     }
 
-    private boolean allNodesKnowDatabases() {
+    private boolean isUpgraded() {
         return requireNonNull(cluster).version().allows(ClusterVersion.V3);
     }
 

@@ -6,7 +6,6 @@ import dev.rondo.server.command.TypeDefinition;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.replication.protocol.EffectApplier;
-import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -40,7 +39,7 @@ public record TestHooks(
             TombstoneBudget::new,
             Clock.system(),
             System::nanoTime,
-            BuiltIns.DEFINITIONS);
+            AllTypes.DEFINITIONS);
 
     public TestHooks withEffects(UnaryOperator<EffectApplier> other) {
         return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types);

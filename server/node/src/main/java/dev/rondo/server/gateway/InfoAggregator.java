@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class InfoAggregator {
     private static final Set<String> SUMMED =
-            Set.of("Clients", "Memory", "Stats", "CPU", "Modules", "Commandstats", "Errorstats", "Gateway");
+            Set.of("Clients", "Memory", "Stats", "CPU", "Commandstats", "Errorstats", "Gateway");
     /** Fields that get the largest value: maxima, ratios, durations, and numbers of things that all nodes share. */
     private static final Pattern LARGEST =
             Pattern.compile("client_recent_max_.*|.*_(perc|ratio|usec)|current_.*_time|number_of_.*");
@@ -43,6 +43,14 @@ final class InfoAggregator {
         List<String> merged = new ArrayList<>();
         for (String title : nodes.get(0).keySet()) {
             StringBuilder text = new StringBuilder("# " + title + "\r\n");
+            if (title.equals("Modules")) { // all its fields have the same name
+                texts.get(0)
+                        .lines()
+                        .filter(line -> line.startsWith("module:"))
+                        .forEach(line -> text.append(line + "\r\n"));
+                merged.add(text.toString());
+                continue;
+            }
             section(
                             title,
                             nodes.stream()

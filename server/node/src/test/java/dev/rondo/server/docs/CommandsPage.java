@@ -49,8 +49,9 @@ final class CommandsPage {
         } else if (docs.get("summary") instanceof String summary && summary.startsWith("Is refused")) {
             refusedByReason.computeIfAbsent(summary, reason -> new TreeSet<>()).add(name);
         } else if (!name.endsWith(" HELP")) {
+            String title = docs.get("group") + (docs.get("module") instanceof String module ? " " + module : "");
             syntaxByGroup
-                    .computeIfAbsent((String) docs.get("group"), group -> new TreeSet<>())
+                    .computeIfAbsent(title, group -> new TreeSet<>())
                     .add((name + " " + arguments(docs, " ")).strip());
         }
     }

@@ -17,11 +17,11 @@ import java.util.function.LongSupplier;
 
 /** Registers the data types and their commands. The rest of the server uses no other class of these packages. */
 public final class BuiltIns {
-    /** The types besides strings. Add a new one here. */
+    /** The types besides strings. */
     public static final List<TypeDefinition<?>> DEFINITIONS =
             List.of(ListType.LIST, HashType.HASH, SetType.SET, SortedSetType.ZSET, StreamType.STREAM);
 
-    /** Reads values of the built-in types. */
+    /** Reads values of these types, but not those of modules. */
     public static final DataTypes TYPES = new DataTypes(DEFINITIONS);
 
     private BuiltIns() {}

@@ -8,6 +8,7 @@ import dev.rondo.server.acl.AclRules;
 import dev.rondo.server.acl.RuleException;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.ConfigReader;
@@ -23,7 +24,6 @@ import dev.rondo.server.resp.InlineParser;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.scripting.FunctionLibraries;
 import dev.rondo.server.scripting.ScriptException;
-import dev.rondo.server.types.BuiltIns;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -128,9 +128,9 @@ public final class ByteTargets {
      */
     private void restore(byte[] input) throws RdbFormatException {
         byte[] payload = sealed(input);
-        byte[] written = DumpPayload.of(DumpPayload.parse(payload, BuiltIns.TYPES));
+        byte[] written = DumpPayload.of(DumpPayload.parse(payload, AllTypes.TYPES));
         try {
-            DumpPayload.parse(written, BuiltIns.TYPES);
+            DumpPayload.parse(written, AllTypes.TYPES);
         } catch (RdbFormatException e) {
             throw new AssertionError("its own dump can't be read", e);
         }
@@ -169,7 +169,7 @@ public final class ByteTargets {
                 .put(RDB_HEADER)
                 .put(input)
                 .array();
-        RdbFileReader.read(new ByteArrayInputStream(file), file.length, BuiltIns.TYPES, new RdbFileReader.Visitor() {
+        RdbFileReader.read(new ByteArrayInputStream(file), file.length, AllTypes.TYPES, new RdbFileReader.Visitor() {
             @Override
             public void key(byte[] key, Object value, long expireAtMs) {}
         });

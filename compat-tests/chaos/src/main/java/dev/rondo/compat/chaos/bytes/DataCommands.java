@@ -2,6 +2,7 @@ package dev.rondo.compat.chaos.bytes;
 
 import dev.rondo.server.acl.CommandCatalog;
 import dev.rondo.server.acl.KeyAccesses;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -15,7 +16,6 @@ import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.types.BuiltIns;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -35,7 +35,7 @@ final class DataCommands {
     private SplittableRandom random = new SplittableRandom(1);
     private final CommandTable table = new CommandTable(Commands.ofData(() -> MAX_STRING_BYTES));
     private final CommandStats stats = new CommandStats(table.size());
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, AllTypes.TYPES);
     private final Slot slot = databases.get(0).slotOf(TAG);
     private final ReplyWriter reply = new ReplyWriter();
     private final Call call = new Call(

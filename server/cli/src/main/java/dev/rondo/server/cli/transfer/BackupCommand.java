@@ -6,8 +6,8 @@ import dev.rondo.server.backup.store.BackupManifest;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.Retention;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.metrics.InfoText;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -113,7 +113,7 @@ public final class BackupCommand {
         List<StoredBackup> all = backupsIn(store);
         StoredBackup newest = all.get(all.size() - 1);
         try (ProgressBar bar = new ProgressBar("Verifying", err)) {
-            newest.read(BuiltIns.TYPES, (key, value, expireAtMs) -> {}, bar);
+            newest.read(AllTypes.TYPES, (key, value, expireAtMs) -> {}, bar);
         }
         return newest;
     }

@@ -4,13 +4,13 @@ import dev.rondo.server.backup.Backup;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.persistence.snapshot.SnapshotWriter;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -87,7 +87,7 @@ public final class Export {
             Merger merger = new Merger(new RdbFileWriter(file));
             SnapshotWriter.writeFacts(merger.writer, backup.manifest().time().toEpochMilli());
             try (ProgressBar bar = new ProgressBar("Merging", err)) {
-                backup.read(BuiltIns.TYPES, merger, bar);
+                backup.read(AllTypes.TYPES, merger, bar);
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }

@@ -1,10 +1,10 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.cli.support.GracefulExit;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -154,7 +154,7 @@ public final class Import {
 
     private static void read(Path path, RdbFileReader.Visitor visitor) throws IOException, RdbFormatException {
         try (InputStream file = Files.newInputStream(path)) {
-            RdbFileReader.read(file, Files.size(path), BuiltIns.TYPES, visitor);
+            RdbFileReader.read(file, Files.size(path), AllTypes.TYPES, visitor);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.psync.ReplicaLink;
 import dev.rondo.server.psync.SourceCommand;
@@ -7,7 +8,6 @@ import dev.rondo.server.psync.StreamPosition;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -152,7 +152,7 @@ final class PrimaryImport implements AutoCloseable {
             link.readThrough(spool::fillFrom);
             long bytes = Files.size(file);
             try (InputStream content = Files.newInputStream(file)) {
-                RdbFileReader.read(content, bytes, BuiltIns.TYPES, new Snapshot());
+                RdbFileReader.read(content, bytes, AllTypes.TYPES, new Snapshot());
             }
             target.finish();
             return bytes;

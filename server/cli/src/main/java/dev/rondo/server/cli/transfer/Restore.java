@@ -6,13 +6,13 @@ import dev.rondo.server.backup.ClusterLinks.LinkedNode;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.rdb.RdbFileReader;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.BitSet;
@@ -78,7 +78,7 @@ public final class Restore {
                     + " " + FORCE + ".";
             try (KeyCopier copier = new KeyCopier(TARGET.read(options), !keeps)) {
                 try (ProgressBar bar = new ProgressBar("Restoring", err)) {
-                    backup.read(BuiltIns.TYPES, copier, bar);
+                    backup.read(AllTypes.TYPES, copier, bar);
                 }
                 copier.finish();
                 checkUndisturbed(before, survey(links));
@@ -114,7 +114,7 @@ public final class Restore {
         }
         Demand demand = new Demand();
         try (ProgressBar bar = new ProgressBar("Verifying", err)) {
-            backup.read(BuiltIns.TYPES, demand, bar);
+            backup.read(AllTypes.TYPES, demand, bar);
         }
         List<LinkedNode> nodes = survey(links);
         for (LinkedNode node : nodes) {
@@ -161,7 +161,7 @@ public final class Restore {
     /** What a backup needs of its target. Measures each key in a slot, as a node would. */
     private static final class Demand implements RdbFileReader.Visitor {
         private final long[] slotBytes = new long[KeySlot.SLOTS];
-        private final Slot scale = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
+        private final Slot scale = Keyspace.ofSlots(AllTypes.TYPES, 0).slot(0);
         private final long nowMs = System.currentTimeMillis();
         private int lastDatabase;
         private int prefix; // all prefixes have the same size

@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap.recovery;
 
 import dev.rondo.server.backup.store.SlotRanges;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.cluster.raft.replicated.ReplicatedState;
@@ -16,7 +17,6 @@ import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.persistence.snapshot.KeyspaceFile;
 import dev.rondo.server.psync.Following;
 import dev.rondo.server.rdb.RdbFileWriter;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -56,7 +56,7 @@ final class RecoveredDatabases implements RecoveredKeys {
     }
 
     private static Databases emptyDatabases() {
-        return new Databases(StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, BuiltIns.TYPES);
+        return new Databases(StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, AllTypes.TYPES);
     }
 
     private boolean tryToLoad(StoredGroup copy) throws IOException {

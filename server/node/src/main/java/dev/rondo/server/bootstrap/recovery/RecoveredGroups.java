@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.recovery;
 
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -15,7 +16,6 @@ import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.persistence.snapshot.SlotsFile;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.replication.protocol.SlotChangeCodec;
-import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ final class RecoveredGroups implements RecoveredKeys {
     private Replayer replayer;
     private final CommandTable commands = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
     private final TransactionRecovery transactions = new TransactionRecovery(this::replay);
-    private final SlotChangeCodec changes = new SlotChangeCodec(transactions::apply, BuiltIns.TYPES);
+    private final SlotChangeCodec changes = new SlotChangeCodec(transactions::apply, AllTypes.TYPES);
     private final long nowMs;
     private final Map<Integer, StoredGroup> chosen = new HashMap<>();
     private final BitSet missing = new BitSet();
@@ -63,7 +63,7 @@ final class RecoveredGroups implements RecoveredKeys {
     }
 
     private void startEmpty() {
-        databases = Databases.sharded(1, BuiltIns.TYPES, () -> true);
+        databases = Databases.sharded(1, AllTypes.TYPES, () -> true);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
     }
 

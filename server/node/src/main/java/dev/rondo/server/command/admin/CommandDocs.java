@@ -2,6 +2,7 @@ package dev.rondo.server.command.admin;
 
 import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -127,8 +128,10 @@ final class CommandDocs {
         pairs += fact(reply, entry, "summary", "summary");
         pairs += fact(reply, entry, "since", "since");
         reply.bulk("group");
-        reply.bulk(entry.group);
+        RedisModule module = spec.module();
+        reply.bulk(module == null ? entry.group : "module");
         pairs += fact(reply, entry, "complexity", "complexity");
+        pairs += field(reply, "module", module == null ? null : module.name());
         pairs += flags(reply, "doc_flags", words(entry.facts.get("flags")));
         pairs += fact(reply, entry, "deprecated", "deprecated_since");
         pairs += fact(reply, entry, "replaced-by", "replaced_by");

@@ -219,7 +219,7 @@ public final class IntrospectionCommands {
 
     private static Predicate<CommandSpec> filter(byte[] kind, byte[] value) {
         if (Arguments.is(kind, "module")) {
-            return spec -> false;
+            return spec -> spec.module() != null && spec.module().name().equals(Ascii.string(value));
         }
         if (Arguments.is(kind, "aclcat")) {
             String wanted = Ascii.string(value).toLowerCase(Locale.ROOT);

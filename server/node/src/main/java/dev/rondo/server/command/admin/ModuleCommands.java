@@ -7,26 +7,30 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
+import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.Routing;
 import java.util.List;
+import java.util.function.Supplier;
 
-/** MODULE. Rondo has no modules and can't load any. */
+/** MODULE. Rondo's modules are built in, and it can't load others. */
 public final class ModuleCommands {
     private static final String MODULE = "module";
 
     private ModuleCommands() {}
 
-    public static List<CommandSpec> commands() {
+    public static List<CommandSpec> commands(Supplier<CommandTable> table) {
         return List.of(command(MODULE, -2)
                 .subcommands(
-                        Help.of(MODULE, new Category[0], "LIST", "Show the modules, of which there are none."),
+                        Help.of(MODULE, new Category[0], "LIST", "Show the built-in modules."),
                         subcommand(MODULE, "list", 2)
                                 .flags(Flag.ADMIN, Flag.NOSCRIPT)
                                 .tips("nondeterministic_output_order")
                                 .routing(Routing.ANY_NODE)
-                                .runs(call -> call.reply().array(0)),
+                                .runs(call -> RedisModule.reply(
+                                        call.reply(), table.get().modules())),
                         loading("load", -3),
                         loading("loadex", -3),
                         loading("unload", 3))

@@ -12,6 +12,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandSpec.TransactionRole;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Redaction;
+import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.AccessControl;
@@ -192,7 +193,7 @@ public final class ConnectionCommands {
         reply.bulk("role");
         reply.bulk(client.isAtReplicaPort() ? "replica" : "master");
         reply.bulk("modules");
-        reply.array(0);
+        RedisModule.reply(reply, parts.node().get().commands().modules());
         if (!zone.isEmpty()) { // as in Valkey
             reply.bulk("availability_zone");
             reply.bulk(zone);

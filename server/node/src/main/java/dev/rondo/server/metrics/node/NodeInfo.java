@@ -4,6 +4,7 @@ import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.Denial;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Percentiles;
 import dev.rondo.server.dispatch.AllocatorStats;
@@ -96,6 +97,15 @@ public final class NodeInfo {
         this.roundNs = Rate.per(network::loopRounds, network::loopBusyNs);
     }
 
+    private void modules(InfoText text) {
+        for (RedisModule module : node.get().commands().modules()) {
+            text.field(
+                    "module",
+                    "name=" + module.name() + ",ver=" + module.version()
+                            + ",api=1,filters=0,usedby=[],using=[],options=[]");
+        }
+    }
+
     /** 40 hexadecimal digits, new at each start. */
     private static String randomHex() {
         byte[] bytes = new byte[20];
@@ -112,7 +122,7 @@ public final class NodeInfo {
                 .add(InfoSection.of("Stats", this::stats))
                 .add(InfoSection.of("Replication", replication))
                 .add(InfoSection.of("CPU", NodeInfo::cpu))
-                .add(InfoSection.of("Modules", text -> {}))
+                .add(InfoSection.of("Modules", this::modules))
                 .addOnRequest(InfoSection.of("Commandstats", this::commandStats))
                 .add(InfoSection.of("Errorstats", this::errorStats))
                 .addOnRequest(InfoSection.of("Latencystats", this::latencyStats))

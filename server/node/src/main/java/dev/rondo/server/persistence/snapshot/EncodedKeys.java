@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.FrozenMembers;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
@@ -9,7 +10,9 @@ import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.rdb.ValueParts;
 import java.io.IOException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,12 +35,12 @@ final class EncodedKeys {
                 return new LargeStringCopy(entry, string);
             }
             if (StringValue.isString(value)) {
-                return new ValueCopy(entry.name(), entry.expireAtMs(), StringValue.copy(value), entry.version());
+                return new StringCopy(entry.name(), entry.expireAtMs(), StringValue.copy(value), entry.version());
             }
             if (value instanceof Value collection && isLarge(collection)) {
                 FrozenMembers<?> members = FrozenMembers.of(entry.name(), entry.expireAtMs(), collection);
                 return members == null // the copy of a list or stream shares its nodes
-                        ? new ValueCopy(entry.name(), entry.expireAtMs(), collection.copy(), entry.version())
+                        ? new CollectionCopy(entry, collection)
                         : new LargeCopy(slot, collection, members, entry.version());
             }
             RdbWriter bytes = RdbWriter.uncompressed();
@@ -51,7 +54,7 @@ final class EncodedKeys {
         /** Writes the key or its start, and returns the RDB version that a reader must support. */
         int writeTo(RdbWriter keys);
 
-        /** Writes a little more of the key. Returns false if nothing was left. */
+        /** Writes a little more of the key. Returns false if nothing is left. */
         default boolean writeMore(RdbWriter keys) {
             return false;
         }
@@ -65,16 +68,54 @@ final class EncodedKeys {
         default void release() {}
     }
 
-    /** A value that nobody changes. It is encoded later, without the lock. */
-    private record ValueCopy(byte[] key, long expireAtMs, Object value, long version) implements Copy {
+    /** A string that nobody changes. It is encoded later, without the lock. */
+    private record StringCopy(byte[] key, long expireAtMs, Object value, long version) implements Copy {
         @Override
         public long ownBytes() {
-            return Footprint.ofEntries(1) + key.length + (StringValue.isString(value) ? StringValue.length(value) : 0);
+            return Footprint.ofEntries(1) + key.length + StringValue.length(value);
         }
 
         @Override
         public int writeTo(RdbWriter keys) {
             return keys.writeKey(key, expireAtMs, value);
+        }
+    }
+
+    /** A large value that nobody changes. It is encoded later, in parts and without the lock. */
+    private static final class CollectionCopy implements Copy {
+        private final byte[] key;
+        private final long expireAtMs;
+        private final long version;
+        private final Value value;
+        private @Nullable ValueParts parts;
+
+        CollectionCopy(Entry entry, Value original) {
+            key = entry.name();
+            expireAtMs = entry.expireAtMs();
+            version = entry.version();
+            value = original.copy();
+        }
+
+        @Override
+        public long version() {
+            return version;
+        }
+
+        @Override
+        public long ownBytes() {
+            return Footprint.ofEntries(1) + key.length + value.copiedBytes();
+        }
+
+        @Override
+        public int writeTo(RdbWriter keys) {
+            int ofKey = keys.beginKey(key, expireAtMs, value);
+            parts = DataType.of(value).codec().parts(value, keys);
+            return ofKey;
+        }
+
+        @Override
+        public boolean writeMore(RdbWriter keys) {
+            return Objects.requireNonNull(parts).writeNext();
         }
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -133,7 +134,7 @@ class IntrospectionCommandsTest {
     }
 
     private static void assertDocumented(WireClient client) {
-        CommandDocs docs = CommandDocs.load(BuiltIns.families(BuiltIns.DEFINITIONS, () -> 0));
+        CommandDocs docs = CommandDocs.load(BuiltIns.families(AllTypes.DEFINITIONS, () -> 0));
         for (Object name : (List<?>) client.call("COMMAND", "LIST")) {
             assertTrue(docs.covers((String) name), () -> "no documentation of " + name);
         }

@@ -46,7 +46,9 @@ class ConnectionCommandsTest {
     void helloWithoutVersionKeepsTheProtocol() {
         List<?> fields = assertInstanceOf(List.class, client.call("HELLO"));
         assertEquals(List.of("server", "redis", "version", "7.2.6", "proto", 2L), fields.subList(0, 6));
-        assertEquals(List.of("mode", "standalone", "role", "master", "modules", List.of()), fields.subList(8, 14));
+        assertEquals(
+                List.of("mode", "standalone", "role", "master", "modules", client.call("MODULE", "LIST")),
+                fields.subList(8, 14));
     }
 
     @Test

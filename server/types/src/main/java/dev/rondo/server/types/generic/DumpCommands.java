@@ -16,7 +16,9 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 
@@ -27,6 +29,8 @@ final class DumpCommands {
     private static final byte[] ABSTTL = Ascii.bytes("ABSTTL");
     private static final long NOT_GIVEN = -1;
     private static final long MAX_FREQUENCY = 255;
+    /** The last RDB type of Redis 7.4. */
+    private static final int LAST_TYPE_OF_OLDER_NODES = 25;
 
     private DumpCommands() {}
 
@@ -106,6 +110,9 @@ final class DumpCommands {
         if (value instanceof Value collection) {
             collection.fit(call.limits());
         }
+        if (!call.mustObey() && !call.databases().isUpgraded()) {
+            payload = forOlderNodes(call, value, payload.length);
+        }
         long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.agreedNowMs();
         boolean deleted = options.replace && call.remove(call.slotOf(key), key);
         if (ttl != 0 && call.isPast(expireAtMs)) {
@@ -120,6 +127,16 @@ final class DumpCommands {
             call.propagate(RESTORE, key, Ascii.decimal(expireAtMs), payload, REPLACE, ABSTTL);
         }
         call.reply().ok();
+    }
+
+    /** The client's payload may have an encoding that older nodes can't read. Ours is the oldest that fits. */
+    private static byte[] forOlderNodes(Call call, Object value, int givenBytes) {
+        int type = RdbWriter.typeOf(value);
+        if (type == ModuleId.RDB_TYPE || type > LAST_TYPE_OF_OLDER_NODES) {
+            call.requireUpgradedCluster();
+        }
+        call.requireWorkingRoom(2L * givenBytes);
+        return DumpPayload.of(value);
     }
 
     private static void mark(Call call, Entry entry, Options options) {

@@ -119,7 +119,7 @@ final class KeyspaceCommands {
         Predicate<Slot> mayHoldKeys = slot -> (all ? slot.mayHaveKeys() : database.mayHaveKeys(slot))
                 || slot.deletions().mayOthersHaveMore();
         // Older nodes can only empty a whole slot. But other nodes may know already that the upgrade is finished.
-        boolean mayHaveOldNodes = !call.databases().allowsOthers();
+        boolean mayHaveOldNodes = !call.databases().isUpgraded();
         try {
             call.servedSlots().changeEach(call.keyspace(), mayHoldKeys, slot -> {
                 if (mayHoldKeys.test(slot)) {

@@ -1,0 +1,97 @@
+package dev.rondo.server.modules.regex;
+
+import com.google.re2j.PatternSyntaxException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A client's regular expression, in the syntax of RE2. A search takes at most {@link #size} steps for each character.
+ * RE2/J guarantees that, but has no limit for the size: it would try to expand {@code ((a{999}){999}){999}}.
+ */
+public final class BoundedRegex {
+    private static final int MAX_LENGTH = 32 * 1024;
+    private static final int MAX_SIZE = 5000;
+    private static final int MAX_DEPTH = 100;
+
+    private static final String NAMED = "\\\\[pP](?:\\{[^}]*+}?|.)|\\\\[dDsSwW]";
+    private static final String ESCAPE = "\\\\(?:x\\{[^}]*+}?|x..|[0-7]{1,3}|.)";
+    private static final String MEMBER = "(?:" + ESCAPE + "|[^]])";
+    private static final String RANGE_END = "(?:-" + MEMBER + ")?";
+    private static final String SET =
+            "\\[\\^?(?:]" + RANGE_END + ")?(?:\\[:\\^?[a-z]++:]|" + NAMED + "|" + MEMBER + RANGE_END + ")*+]?";
+    private static final Pattern TOKEN = Pattern.compile(
+            String.join(
+                    "|",
+                    "\\\\Q(?<quoted>.*?)(?:\\\\E|\\z)",
+                    "(?<flags>\\(\\?[a-zA-Z-]*+\\))",
+                    "\\{(?<min>\\d{1,4})(?:,(?<max>\\d{1,4})?)?}",
+                    NAMED,
+                    ESCAPE,
+                    SET,
+                    "."),
+            Pattern.DOTALL);
+
+    private final com.google.re2j.Pattern compiled;
+    private final int size;
+
+    private BoundedRegex(String pattern, boolean ignoresCase) {
+        size = sizeOf(pattern);
+        compiled = com.google.re2j.Pattern.compile(pattern, ignoresCase ? com.google.re2j.Pattern.CASE_INSENSITIVE : 0);
+    }
+
+    /**
+     * Compiles a pattern.
+     *
+     * @throws IllegalArgumentException if it is invalid or too complex
+     */
+    public static BoundedRegex compile(String pattern, boolean ignoresCase) {
+        try {
+            return new BoundedRegex(pattern, ignoresCase);
+        } catch (PatternSyntaxException e) {
+            throw new IllegalArgumentException(e.getDescription(), e);
+        }
+    }
+
+    /** The number of symbols after all counted repetitions are written out. */
+    public int size() {
+        return size;
+    }
+
+    /** Whether any part of the text matches. */
+    public boolean isFoundIn(CharSequence text) {
+        return compiled.matcher(text).find();
+    }
+
+    private static int sizeOf(String pattern) {
+        requireSimple(pattern.length() <= MAX_LENGTH);
+        Deque<Integer> groupStarts = new ArrayDeque<>();
+        int size = 1;
+        int operandStart = size;
+        for (Matcher token = TOKEN.matcher(pattern); token.find(); size++) {
+            String text = token.group();
+            if (token.group("min") != null) {
+                int times = Integer.parseInt(Objects.requireNonNullElse(token.group("max"), token.group("min")));
+                size += (size - operandStart) * Math.max(0, times - 1);
+            } else if (token.group("quoted") != null) {
+                size += token.group("quoted").length();
+            } else if (text.equals("(")) {
+                groupStarts.push(size);
+            } else if (text.equals(")") && !groupStarts.isEmpty()) {
+                operandStart = groupStarts.pop();
+            } else if (token.group("flags") == null && !"*+?".contains(text)) {
+                operandStart = size;
+            }
+            requireSimple(size < MAX_SIZE && groupStarts.size() <= MAX_DEPTH);
+        }
+        return size;
+    }
+
+    private static void requireSimple(boolean isSimple) {
+        if (!isSimple) {
+            throw new IllegalArgumentException("the expression is too complex");
+        }
+    }
+}

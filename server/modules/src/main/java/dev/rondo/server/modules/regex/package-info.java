@@ -1,0 +1,3 @@
+/** Regular expressions of clients, for all modules. */
+@org.jspecify.annotations.NullMarked
+package dev.rondo.server.modules.regex;

@@ -1,0 +1,327 @@
+package dev.rondo.server.modules;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertAll;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import com.dynatrace.hash4j.hashing.Hashing;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.command.TypeDefinition;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.datatype.PieceReader;
+import dev.rondo.server.datatype.PieceWriter;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.datatype.ValueDigest;
+import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
+import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.rdb.ValueParts;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyReader;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * Runs the commands of some types without a server. After each write it checks what the seam asks of every type:
+ *
+ * <ul>
+ *   <li>The effects give a replica the same value.
+ *   <li>The value passes through DUMP unchanged.
+ *   <li>A snapshot and a full sync that began before the write still get the old value.
+ * </ul>
+ *
+ * <p>Replies are text: {@code +OK -ERR 12 'bulk' nil [1, 2]}, and in RESP3 also {@code {'a': 1} ,1.5 #t}. Arguments and
+ * replies are in UTF-8. The key "string" exists, and has a string.
+ */
+public final class CommandTester {
+    private static final int PIECE_BYTES = 1000;
+
+    private final CommandTable table;
+    private final DataTypes types;
+    private final List<byte[][]> effects = new ArrayList<>();
+    private final List<String> events = new ArrayList<>();
+    private final Node primary;
+    private final Node replica;
+    private boolean isResp3;
+    private boolean isChecked = true;
+
+    public CommandTester(TypeDefinition<?>... definitions) {
+        table = new CommandTable(
+                Stream.of(definitions).flatMap(type -> type.commands().stream()).toList());
+        types = new DataTypes(List.of(definitions));
+        primary = new Node(1);
+        replica = new Node(2);
+        put("string", Ascii.bytes("text"));
+    }
+
+    /** Chooses the protocol of later replies. */
+    public void resp3(boolean yes) {
+        isResp3 = yes;
+    }
+
+    /** Turns the checks off or on. Each takes time in proportion to the size of the value. */
+    public void checked(boolean yes) {
+        isChecked = yes;
+    }
+
+    /** The memory accounting of the primary. */
+    public MemoryUse memory() {
+        return primary.call.databases().memory();
+    }
+
+    /** Runs a command that has a blank between its arguments. */
+    public String run(String line) {
+        return call(line.split(" ", -1));
+    }
+
+    public String call(String... words) {
+        return text(new ReplyReader(
+                raw(Stream.of(words).map(word -> word.getBytes(UTF_8)).toArray(byte[][]::new))));
+    }
+
+    /** Runs a command, and returns its reply in RESP. */
+    public byte[] raw(byte[]... arguments) {
+        CommandSpec spec = Objects.requireNonNull(table.named(arguments), "unknown command");
+        if (!spec.acceptsArity(arguments.length)) {
+            return Ascii.bytes("-ERR wrong number of arguments for '" + spec.fullName() + "' command\r\n");
+        }
+        effects.clear();
+        events.clear();
+        List<Executable> checks = new ArrayList<>();
+        if (isChecked) {
+            spec.keysOrNone(arguments).forEach(key -> checks.add(checkAfterChange(key)));
+        }
+        ReplyWriter reply = primary.run(arguments);
+        for (byte[][] effect : effects) {
+            assertNull(replica.run(effect).lastError(), "the reply to an effect");
+        }
+        assertAll(spec.fullName(), checks);
+        return reply.toByteArray();
+    }
+
+    /** The effects of the last command, with a blank between their arguments. */
+    public List<String> effects() {
+        return effects.stream()
+                .map(effect ->
+                        Stream.of(effect).map(word -> new String(word, UTF_8)).collect(Collectors.joining(" ")))
+                .toList();
+    }
+
+    /** The names of the keyspace events of the last command. */
+    public List<String> events() {
+        return List.copyOf(events);
+    }
+
+    /** The value of a key at the primary, or null. */
+    public Object value(String key) {
+        return primary.value(key.getBytes(UTF_8));
+    }
+
+    /** Stores a value at the primary, and a copy at the replica. */
+    public void put(String key, Object value) {
+        replica.locked(call -> call.set(key.getBytes(UTF_8), DataType.copy(value)));
+        primary.locked(call -> call.set(key.getBytes(UTF_8), value));
+    }
+
+    private Executable checkAfterChange(byte[] key) {
+        Executable ofOldValue = primary.value(key) instanceof Value old ? checkOfCopies(old) : () -> {};
+        return () -> {
+            ofOldValue.execute();
+            Object value = primary.value(key);
+            long digest = Digest.of(value);
+            assertEquals(digest, Digest.of(replica.value(key)), "the replica");
+            if (value != null) {
+                assertEquals(digest, Digest.of(DumpPayload.parse(DumpPayload.of(value), types)), "DUMP and RESTORE");
+            }
+        };
+    }
+
+    private Executable checkOfCopies(Value value) {
+        long digest = Digest.of(value);
+        Value copy = value.copy();
+        PieceWriter pieces = new PieceWriter(value);
+        pieces.detach();
+        return () -> {
+            assertEquals(digest, Digest.of(throughSnapshot(copy)), "a snapshot");
+            assertEquals(digest, Digest.of(throughFullSync(pieces)), "a full sync");
+        };
+    }
+
+    private Object throughSnapshot(Value copy) throws RdbFormatException {
+        RdbWriter file = new RdbWriter();
+        ValueParts parts = DataType.of(copy).codec().parts(copy, file);
+        for (boolean hasMore = true; hasMore; ) {
+            hasMore = parts.writeNext();
+        }
+        return new RdbReader(file.array(), 0, file.size()).readValue(copy.rdbType(), types);
+    }
+
+    private Object throughFullSync(PieceWriter pieces) throws RdbFormatException {
+        PieceReader reader = new PieceReader(types);
+        for (boolean hasMore = true; hasMore; ) {
+            RdbWriter piece = RdbWriter.uncompressed();
+            hasMore = pieces.writeNext(piece, PIECE_BYTES);
+            reader.add(piece.toByteArray());
+        }
+        return reader.finish();
+    }
+
+    private static String text(ReplyReader reply) {
+        char type = reply.peekType();
+        String line = new String(reply.readLine(), UTF_8);
+        if (type == '_' || line.equals("-1") && (type == '$' || type == '*')) {
+            return "nil";
+        }
+        return switch (type) {
+            case ':' -> line;
+            case '$' -> "'" + new String(reply.readContent(Integer.parseInt(line)), UTF_8) + "'";
+            case '*', '~' -> "[" + joined(line, () -> text(reply)) + "]";
+            case '%' -> "{" + joined(line, () -> text(reply) + ": " + text(reply)) + "}";
+            default -> type + line;
+        };
+    }
+
+    private static String joined(String count, Supplier<String> element) {
+        return Stream.generate(element).limit(Integer.parseInt(count)).collect(Collectors.joining(", "));
+    }
+
+    /** Keeps all keys in one slot. */
+    private final class Node implements KeyspaceEvents.Channels {
+        private final Call call;
+
+        Node(long seed) {
+            KeyspaceEvents publisher = new KeyspaceEvents(this);
+            publisher.choose("KAa");
+            CommitPath path = (made, atMs) ->
+                    IntStream.range(0, made.size()).mapToObj(made::command).forEach(effects::add);
+            Databases databases = new Databases(1, Slot.Role.PRIMARY, types);
+            call = new Call(
+                    databases,
+                    path,
+                    new CommandStats(table.size()).newShard(),
+                    new SplittableRandom(seed),
+                    publisher,
+                    true);
+        }
+
+        <T> T locked(Function<Call, T> action) {
+            Slot slot = call.keyspace().slot(0);
+            ReplyWriter reply = new ReplyWriter();
+            reply.resp3(isResp3 && this == primary);
+            slot.lock();
+            try {
+                if (this == primary) {
+                    call.begin(null, call.keyspace(), reply, 1);
+                    call.locked(slot, slot);
+                } else {
+                    call.beginApplying(slot, 1, reply, 1);
+                }
+                return action.apply(call);
+            } finally {
+                call.releaseRoom();
+                slot.unlock();
+            }
+        }
+
+        Object value(byte[] key) {
+            return locked(on -> on.peek(key) == null ? null : on.peek(key).value());
+        }
+
+        ReplyWriter run(byte[][] arguments) {
+            return locked(on -> {
+                on.command(table.named(arguments), arguments);
+                try {
+                    on.spec().body().run(on);
+                } catch (CommandException e) {
+                    on.reply().truncate(0);
+                    on.reply().error(e.getMessage());
+                }
+                on.collectEffects();
+                on.commit();
+                return on.reply();
+            });
+        }
+
+        @Override
+        public boolean isUnheard() {
+            return false;
+        }
+
+        @Override
+        public int deliver(byte[] channel, byte[] message) {
+            events.add(Ascii.string(message));
+            return 1;
+        }
+    }
+
+    private static final class Digest implements ValueDigest {
+        private long sequence = 1;
+        private long sum;
+
+        static long of(Object value) {
+            Digest digest = new Digest();
+            if (value != null) {
+                digest.number(1);
+                DataType.of(value).digest(value, digest);
+            }
+            return digest.sequence + digest.sum;
+        }
+
+        @Override
+        public void bytes(byte[] array, int offset, int length) {
+            sequence = Hashing.komihash5_0(sequence).hashBytesToLong(array, offset, length);
+        }
+
+        @Override
+        public void string(StringBytes string) {
+            bytes(string.toByteArray());
+        }
+
+        @Override
+        public void unordered(byte[] member) {
+            unordered(member, member);
+        }
+
+        @Override
+        public void unordered(byte[] name, byte[] value) {
+            sum += Hashing.komihash5_0()
+                    .hashStream()
+                    .putByteArray(name)
+                    .putByteArray(value)
+                    .getAsLong();
+        }
+
+        @Override
+        public void unordered(byte[] name, double value) {
+            unordered(name, ScoreText.bytes(value));
+        }
+
+        @Override
+        public boolean includesMetadata() {
+            return true;
+        }
+    }
+}

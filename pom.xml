@@ -46,7 +46,6 @@
     <guava.version>33.8.0-jre</guava.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <jackson.version>2.23.0</jackson.version>
-    <t-digest.version>3.3</t-digest.version>
     <re2j.version>1.8</re2j.version>
     <fabric8.version>7.4.0</fabric8.version>
     <gson.version>2.14.0</gson.version>
@@ -263,11 +262,6 @@
         <groupId>com.fasterxml.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.tdunning</groupId>
-        <artifactId>t-digest</artifactId>
-        <version>${t-digest.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -7,11 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.backup.Backup;
+import dev.rondo.server.backup.ClusterLinks;
+import dev.rondo.server.backup.RespLink;
+import dev.rondo.server.backup.SnapshotLink;
+import dev.rondo.server.backup.store.BackupStore;
+import dev.rondo.server.backup.store.Progress;
 import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.group.GroupMember;
+import dev.rondo.server.net.RespClient;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.toy.TapeType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,8 +37,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.HostAndPort;
 
-/** A type that no part of the server names works everywhere. The folder {@code toy} has all of it. */
+/** Types that use only the seam work everywhere: those of the modules, and the one in the folder {@code toy}. */
 class NewTypeTest {
     private static final TestHooks WITH_TAPES = TestHooks.NONE.withType(TapeType.TAPE);
 
@@ -36,9 +50,16 @@ class NewTypeTest {
     Path folder;
 
     private final Map<String, Long> sums = new HashMap<>();
+    private final ModuleSamples samples = new ModuleSamples();
 
-    /** Appends to one large and some small tapes. One stays empty. */
+    private List<String> keys() {
+        return Stream.concat(sums.keySet().stream(), ModuleSamples.KEYS.stream())
+                .toList();
+    }
+
+    /** Changes the samples, and appends to one large and some small tapes. One stays empty. */
     private void write(WireClient client) {
+        samples.write(client);
         for (int i = 0; i < 20; i++) {
             String key = "tape" + i;
             long count = i == 1 ? LARGE : i;
@@ -52,6 +73,7 @@ class NewTypeTest {
     }
 
     private void check(WireClient client) {
+        samples.check(client);
         sums.forEach((key, sum) -> {
             assertEquals("tape", client.call("TYPE", key), key);
             assertEquals(sum, client.call("TAPE.SUM", key), key);
@@ -151,9 +173,9 @@ class NewTypeTest {
             eventually(
                     () -> { // a node shows only the keys that it serves, and leaders may still change
                         digests.addAll(digests(nodes, 0, 1));
-                        return digests.size() >= sums.size();
+                        return digests.size() >= keys().size();
                     });
-            assertEquals(sums.size(), digests.size());
+            assertEquals(keys().size(), digests.size());
             if (isRaft) { // a long log causes a checkpoint
                 through(gateway, client -> assertEquals("OK", client.call("SET", "{tape1}pad", "x".repeat(9 << 20))));
             } else {
@@ -166,6 +188,7 @@ class NewTypeTest {
             eventually(() -> nodes.ask(2, "DBSIZE") instanceof Long keys && keys > 0);
             through(gateway, this::check);
             assertTrue(isRaft || sentInPieces(nodes, 0) || sentInPieces(nodes, 1));
+            checkBackupOf(nodes.node(0));
 
             nodes.killAll();
             nodes.start(0, 1, 2);
@@ -175,8 +198,87 @@ class NewTypeTest {
 
             through(gateway, this::write);
             nodes.node(1).crash(60_000); // the replicas still get the last writes
-            sums.forEach((key, sum) -> eventually(() -> isServed(nodes, key)));
+            keys().forEach(key -> eventually(() -> isServed(nodes, key)));
             through(gateway, this::check);
+        }
+    }
+
+    @Test
+    void aReplicatedServerKeepsTheValuesWhenItsPrimaryDies() throws Exception {
+        try (RestartingNodes nodes = new RestartingNodes(folder, "cluster-enabled no", "commit-mode raft")) {
+            nodes.hooks = WITH_TAPES;
+            nodes.start(0, 1, 2);
+            List<RondoServer> all = Stream.of(0, 1, 2).map(nodes::node).toList();
+            eventually(() -> all.stream()
+                    .allMatch(node -> node.group().members().stream()
+                                    .filter(GroupMember::isInSync)
+                                    .count()
+                            == 3));
+            through(nodes.node(0).port(), this::write);
+            RondoServer old = awaitPrimary(all);
+            old.crash(0);
+            RondoServer next =
+                    awaitPrimary(all.stream().filter(node -> node != old).toList());
+            through(next.port(), this::check);
+            checkBackupOf(next);
+        }
+    }
+
+    private static RondoServer awaitPrimary(List<RondoServer> nodes) {
+        List<RondoServer> found = new ArrayList<>();
+        eventually(() -> found.addAll(
+                nodes.stream().filter(node -> node.group().isPrimary()).toList()));
+        return found.get(0);
+    }
+
+    @Test
+    void valuesCountForMaxmemoryAndAreEvicted() {
+        try (PlainNode node = plainNode("no");
+                WireClient client = node.connect()) {
+            for (String key : ModuleSamples.KEYS) {
+                client.call("CONFIG", "SET", "maxmemory", "0", "maxmemory-policy", "noeviction");
+                long before = GatewayCluster.figure(node, "used_memory_dataset");
+                client.call(ModuleSamples.creation(key));
+                long encodedBytes = ((String) client.call("DUMP", key)).length();
+                assertTrue(GatewayCluster.figure(node, "used_memory_dataset") > before + encodedBytes, key);
+                client.call("CONFIG", "SET", "maxmemory", "1");
+                expectError("OOM", client.call(ModuleSamples.creation(key)));
+                client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru");
+                client.call("SET", "another", "key");
+                eventually(() -> client.call("EXISTS", key).equals(0L));
+            }
+        }
+    }
+
+    @Test
+    void clientsFindTheModule() {
+        try (PlainNode node = plainNode("no");
+                WireClient client = node.connect()) {
+            List<?> modules = (List<?>) client.call("MODULE", "LIST");
+            assertTrue(modules.contains(List.of("name", "tapes", "ver", 1L, "path", "", "args", List.of())));
+            assertTrue(((List<?>) client.call("HELLO")).contains(modules));
+            assertTrue(client.call("INFO", "modules").toString().contains("module:name=tapes,ver=1,"));
+            assertEquals(
+                    List.of("tape.add", "tape.sum"), client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "tapes"));
+        }
+    }
+
+    /** Takes a backup, and restores it into a single server. */
+    private void checkBackupOf(RondoServer first) throws Exception {
+        SnapshotLink.Opener opener = address -> new RespLink(
+                address,
+                () -> RespClient.connect("127.0.0.1", HostAndPort.from(address).getPort(), RespLink.TIMEOUT_MS),
+                List.of());
+        try (ClusterLinks links = new ClusterLinks("127.0.0.1:" + first.port(), opener);
+                BackupStore store = BackupStore.open("", folder);
+                PlainNode target = PlainNode.with(WITH_TAPES);
+                WireClient client = target.connect()) {
+            RdbFileReader.Visitor restore = (key, value, expireAtMs) -> assertEquals(
+                    "OK", client.call("RESTORE", Ascii.string(key), "0", Ascii.string(DumpPayload.of(value))));
+            new Backup(links, store, "backup", Progress.NONE)
+                    .take(Backup.PATIENCE)
+                    .read(new DataTypes(WITH_TAPES.types()), restore, Progress.NONE);
+            check(client);
         }
     }
 
@@ -199,9 +301,9 @@ class NewTypeTest {
         return nodes.ask(number, "INFO", "all").toString().matches("(?s).*sync_large_values:[1-9].*");
     }
 
-    /** The digests of all tapes. A node answers with zeros for the keys that it does not serve. */
+    /** The digests of all values. A node answers with zeros for the keys that it does not serve. */
     private Set<Object> digests(RestartingNodes nodes, int... numbers) {
-        String[] command = Stream.concat(Stream.of("DEBUG", "DIGEST-VALUE"), sums.keySet().stream())
+        String[] command = Stream.concat(Stream.of("DEBUG", "DIGEST-VALUE"), keys().stream())
                 .toArray(String[]::new);
         Set<Object> digests = new HashSet<>();
         for (int number : numbers) {

@@ -64,6 +64,7 @@ class OlderFoldersTest {
             for (String command : List.of("SELECT 1", "MOVE key:1 1", "COPY key:1 key:1 DB 1")) {
                 assertTrue(nodes.route(0, command.split(" ")).toString().contains("only database 0 until"), command);
             }
+            assertNewTypesAreRefused(nodes);
             String[] newPolicy = {"CONFIG", "SET", "maxmemory-policy", "allkeys-s3fifo"};
             assertTrue(nodes.ask(0, newPolicy).toString().contains("until 'rondo admin upgrade finish'"));
 
@@ -71,6 +72,21 @@ class OlderFoldersTest {
             eventually(() -> versionsOnDisk().equals(Set.of(ClusterVersion.NEWEST)));
             eventually(() -> nodes.ask(0, "SELECT", "1").equals("OK"));
             assertEquals("OK", nodes.ask(0, newPolicy));
+        }
+    }
+
+    private static void assertNewTypesAreRefused(RestartingNodes nodes) {
+        try (PlainNode other = new PlainNode()) {
+            WireClient client = other.connect();
+            for (String key : ModuleSamples.KEYS) {
+                client.call(ModuleSamples.creation(key));
+                String[] restore = {"RESTORE", key, "0", (String) client.call("DUMP", key)};
+                assertTrue(nodes.route(0, restore).toString().contains("upgrade finish"), key);
+                assertTrue(
+                        nodes.route(0, ModuleSamples.creation(key)).toString().contains("upgrade finish"), key);
+            }
+            client.call("SADD", "classic", "member");
+            assertEquals("OK", nodes.route(0, "RESTORE", "classic", "0", (String) client.call("DUMP", "classic")));
         }
     }
 

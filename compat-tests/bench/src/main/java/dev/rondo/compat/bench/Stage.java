@@ -13,6 +13,7 @@ enum Stage {
             "dev/rondo/server/command/",
             "dev/rondo/server/keyspace/",
             "dev/rondo/server/types/",
+            "dev/rondo/server/modules/",
             "dev/rondo/server/datatype/",
             "dev/rondo/server/encoding/"),
     REPLY("dev/rondo/server/resp/ReplyWriter"),

@@ -12,9 +12,6 @@ import java.util.Map;
 public final class DataTypes implements RdbValue.Decoder {
     public static final DataTypes STRINGS_ONLY = new DataTypes(List.of());
 
-    /** Types of Redis that Rondo does not have. */
-    private static final Map<Integer, String> UNSUPPORTED = Map.of(28, "an array, which is new in Redis 8.8");
-
     private final Map<Integer, ValueCodec<?>> byRdbType = new HashMap<>();
     private final Map<String, ValueCodec<?>> byModuleName = new HashMap<>();
 
@@ -65,8 +62,7 @@ public final class DataTypes implements RdbValue.Decoder {
         }
         ValueCodec<?> codec = byRdbType.get(rdbType);
         if (codec == null) {
-            throw new RdbFormatException(
-                    UNSUPPORTED.getOrDefault(rdbType, "unknown type " + rdbType % RdbReader.VALKEY));
+            throw new RdbFormatException("unknown type " + rdbType % RdbReader.VALKEY);
         }
         return codec;
     }

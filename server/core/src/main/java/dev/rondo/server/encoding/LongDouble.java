@@ -1,6 +1,7 @@
 package dev.rondo.server.encoding;
 
 import dev.rondo.server.resp.Ascii;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.Locale;
@@ -46,6 +47,29 @@ public final class LongDouble {
     public static LongDouble ofDouble(double number) {
         int lastBit = Math.getExponent(number) - DOUBLE_FRACTION_BITS;
         return new LongDouble(BigInteger.valueOf((long) Math.scalb(number, -lastBit)), lastBit);
+    }
+
+    /** Exactly this integer. */
+    public static LongDouble ofLong(long number) {
+        return new LongDouble(BigInteger.valueOf(number), 0);
+    }
+
+    /** Returns -1, 0 or 1 if this number is less than, equal to or greater than the other one. */
+    public int compareWith(LongDouble other) {
+        int lower = Math.min(exponent, other.exponent);
+        return mantissa.shiftLeft(exponent - lower).compareTo(other.mantissa.shiftLeft(other.exponent - lower));
+    }
+
+    /** The number without its fraction. The result must fit into a long. */
+    public long truncated() {
+        return mantissa.signum() * mantissa.abs().shiftLeft(exponent).longValue();
+    }
+
+    /** Exactly this number. */
+    public BigDecimal toBigDecimal() {
+        return exponent >= 0
+                ? new BigDecimal(mantissa.shiftLeft(exponent))
+                : new BigDecimal(mantissa.multiply(BigInteger.valueOf(5).pow(-exponent)), -exponent);
     }
 
     /** Whether the text is an infinity. C parses infinities, but no sum may be one. */

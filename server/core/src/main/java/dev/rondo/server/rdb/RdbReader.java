@@ -29,6 +29,7 @@ public final class RdbReader {
     static final int LAST_COMMON_TYPE = 19;
 
     public static final int TYPE_STRING = 0;
+    public static final int TYPE_ARRAY = 28;
 
     static final int LENGTH_14_BITS = 0x40;
     static final int LENGTH_32_BITS = 0x80;

@@ -17,6 +17,9 @@ public final class RdbWriter {
     /** The RDB version of Redis 7.4, the first one with expiring fields. */
     public static final int VERSION_WITH_NEW_TYPES = 12;
 
+    /** The RDB version of Redis 8.8. */
+    private static final int VERSION_WITH_ARRAYS = 14;
+
     private static final int SHORTEST_COMPRESSED = 21;
     /** Compression can make a string longer, and the result must fit into an array. */
     private static final int LONGEST_COMPRESSED = 2_000_000_000;
@@ -79,6 +82,9 @@ public final class RdbWriter {
 
     /** Returns the RDB version that a reader must support for a value with this type byte. */
     public static int versionOf(int type) {
+        if (type == RdbReader.TYPE_ARRAY) {
+            return VERSION_WITH_ARRAYS;
+        }
         return type <= RdbReader.LAST_COMMON_TYPE ? VERSION : VERSION_WITH_NEW_TYPES;
     }
 

@@ -1,12 +1,13 @@
 package dev.rondo.server.modules;
 
 import dev.rondo.server.command.TypeDefinition;
+import dev.rondo.server.modules.array.ArrayType;
 import java.util.List;
 
 /** Registers the types of all modules. The rest of the server uses no other class of these packages. */
 public final class Modules {
     /** Add a new type here. */
-    public static final List<TypeDefinition<?>> DEFINITIONS = List.of();
+    public static final List<TypeDefinition<?>> DEFINITIONS = List.of(ArrayType.ARRAY);
 
     private Modules() {}
 }

@@ -9,6 +9,8 @@ const KEYS_IN_STEP = 1000;
 const MAX_STEPS = 200;
 const ITEMS_ON_PAGE = 100;
 const BYTES_ON_PAGE = 4096;
+const MAX_DOCUMENT_BYTES = 1 << 20;
+const LAST_ARRAY_INDEX = 2n ** 64n - 2n;
 
 const expiry = (ms) => (ms < 0 ? 'never' : `in ${duration(ms)}`);
 
@@ -90,7 +92,26 @@ const byIndex = (command, rowsOf, ...options) => async (request, from = 0) => {
   return { rows: items, next: items.length === ITEMS_ON_PAGE ? from + ITEMS_ON_PAGE : undefined };
 };
 
-/** How each type is shown: the command for its length, the columns, and a function that reads one page. */
+const texts = (rows) => rows.map((row) => row.map((item) => String(item ?? '-')));
+
+/** A filter or sketch does not keep its items, so its view has its properties. */
+const summary = (title, command) => ({
+  title,
+  columns: ['Property', 'Value'],
+  read: async (request) => ({ rows: texts(pairs(await request(command))) }),
+});
+
+/** A reader for a value that comes in one reply. Its position is the rows that are left. */
+const atOnce = (rowsOf) => async (request, left) => {
+  const rows = left ?? await rowsOf(request);
+  const rest = rows.slice(ITEMS_ON_PAGE);
+  return { rows: rows.slice(0, ITEMS_ON_PAGE), next: rest.length > 0 ? rest : undefined };
+};
+
+/**
+ * How each type is shown: the command for its length, the columns, and a function that reads one page.
+ * A type without a length shows its memory.
+ */
 const types = {
   string: {
     length: 'STRLEN',
@@ -110,6 +131,7 @@ const types = {
     read: byIndex('LRANGE', (items, from) => items.map((item, index) => [String(from + index), item])),
   },
   zset: {
+    title: 'sorted set',
     length: 'ZCARD',
     units: ['member', 'members'],
     columns: ['Member', 'Score'],
@@ -125,13 +147,39 @@ const types = {
       return { rows, next: entries.length === ITEMS_ON_PAGE ? `(${entries.at(-1)[0]}` : undefined };
     },
   },
+  array: {
+    length: 'ARCOUNT',
+    units: ['element', 'elements'],
+    columns: ['Index', 'Element'],
+    async read(request, from = 0) {
+      const rows = texts(await request('ARSCAN', from, LAST_ARRAY_INDEX, 'LIMIT', ITEMS_ON_PAGE + 1));
+      return { rows: rows.slice(0, ITEMS_ON_PAGE), next: rows[ITEMS_ON_PAGE]?.[0] };
+    },
+  },
+  'ReJSON-RL': {
+    title: 'JSON',
+    columns: [],
+    read: atOnce(async (request) => [[await request('MEMORY USAGE') > MAX_DOCUMENT_BYTES
+      ? 'This document is too large to show. Read a part of it with JSON.GET and a path.'
+      : await request('JSON.GET', 'INDENT', '  ', 'NEWLINE', '\n', 'SPACE', ' ')]]),
+  },
+  'TopK-TYPE': {
+    title: 'Top-K',
+    columns: ['Item', 'Count'],
+    read: atOnce(async (request) => texts(pairs(await request('TOPK.LIST', 'WITHCOUNT')))),
+  },
+  'MBbloom--': summary('Bloom filter', 'BF.INFO'),
+  bloomfltr: summary('Bloom filter of Valkey', 'BF.INFO'),
+  MBbloomCF: summary('Cuckoo filter', 'CF.INFO'),
+  'CMSk-TYPE': summary('Count-Min sketch', 'CMS.INFO'),
+  'TDIS-TYPE': summary('t-digest', 'TDIGEST.INFO'),
 };
 
 async function open(database, node, key, button) {
   document.querySelector('.key[aria-current]')?.removeAttribute('aria-current');
   button.setAttribute('aria-current', 'true');
   const place = find('value');
-  const request = (command, ...words) => askIn(database, node, command, key, ...words);
+  const request = (command, ...words) => askIn(database, node, ...command.split(' '), key, ...words);
   try {
     const name = await request('TYPE');
     const type = types[name];
@@ -140,7 +188,8 @@ async function open(database, node, key, button) {
       place.replaceChildren(element('p', { class: 'hint' }, text));
       return;
     }
-    const [length, ttl] = [await request(type.length), await request('PTTL')];
+    const extent = type.length ? many(await request(type.length), ...type.units) : size(await request('MEMORY USAGE'));
+    const ttl = await request('PTTL');
     const body = element('tbody');
     const next = element('button', { class: 'quiet' }, 'More');
     let position;
@@ -156,8 +205,7 @@ async function open(database, node, key, button) {
     await read();
     place.replaceChildren(
       element('h3', {}, shown(key)),
-      element('p', { class: 'hint' }, `${name === 'zset' ? 'sorted set' : name}, ${many(length, ...type.units)}, `
-        + `expires ${expiry(ttl)}, on ${node}`),
+      element('p', { class: 'hint' }, `${type.title ?? name}, ${extent}, expires ${expiry(ttl)}, on ${node}`),
       element('div', { class: 'scrolls', tabIndex: 0 }, element('table', { class: 'content' },
         element('thead', {}, element('tr', {}, ...type.columns.map((each) => element('th', {}, each)))), body)),
       next,

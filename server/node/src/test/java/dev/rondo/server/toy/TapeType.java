@@ -6,6 +6,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.TypeDefinition;
 import dev.rondo.server.datatype.ModuleCodec;
 import dev.rondo.server.datatype.ValueCodec;
@@ -15,7 +16,7 @@ import dev.rondo.server.rdb.ModuleId;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** A toy type that has only what every type must have. It is the example of CONTRIBUTING.md. */
+/** A toy type that has only what every module must have. It is the example of CONTRIBUTING.md. */
 public enum TapeType implements TypeDefinition<Tape> {
     TAPE;
 
@@ -25,6 +26,11 @@ public enum TapeType implements TypeDefinition<Tape> {
     @Override
     public String redisName() {
         return "tape";
+    }
+
+    @Override
+    public RedisModule module() {
+        return new RedisModule("tapes", 1);
     }
 
     @Override

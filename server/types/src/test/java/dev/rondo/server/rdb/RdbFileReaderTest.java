@@ -213,7 +213,7 @@ class RdbFileReaderTest {
 
     @Test
     void whatRondoCantRepresentIsNamed() {
-        assertEquals("an array, which is new in Redis 8.8 (before offset 12)", refusal(file("REDIS0014", out -> {
+        assertEquals("unknown type 28 (before offset 12)", refusal(file("REDIS0014", out -> {
             out.writeByte(28);
             out.writeString(Ascii.bytes("a"));
         })));

@@ -49,6 +49,7 @@ public final class ByteTargets {
             string: STRLEN k|GETRANGE k 1 -2|BITCOUNT k|PFCOUNT k|PFADD k a
             string: APPEND k x|SETRANGE k 3 y|SETBIT k 9 1|INCR k
             list: LRANGE k 0 -1|LINDEX k -1|LPOS k b|LINSERT k AFTER a b|LSET k 0 z|SORT k ALPHA|LREM k 0 a|LTRIM k 1 -2
+            array: ARSCAN k 0 999|AROP k 0 999 SUM|ARLASTITEMS k 9|ARINFO k FULL|ARINSERT k a|ARRING k 3 b|ARDEL k 0
             hash: HGETALL k|HSCAN k 0|HRANDFIELD k -3|HSET k a 1 b 2|HINCRBY k b 1|HEXPIRE k 9 FIELDS 1 b|HDEL k a
             set: SMEMBERS k|SRANDMEMBER k -3|SISMEMBER k 1|SINTER k k|SADD k 5 x|SREM k 5|SPOP k
             zset: ZRANGE k 0 -1 WITHSCORES|ZRANGEBYLEX k - +|ZRANGEBYSCORE k 1 2|ZADD k 3 a|ZINCRBY k 1 b|ZRANK k b

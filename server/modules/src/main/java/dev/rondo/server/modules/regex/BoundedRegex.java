@@ -34,11 +34,18 @@ public final class BoundedRegex {
                     "."),
             Pattern.DOTALL);
 
+    private static final Pattern CASE_FLAG = Pattern.compile("\\(\\?[msU]*+i");
+    private static final Pattern ESCAPED = Pattern.compile("\\\\(?:x\\{0*+(\\p{XDigit}{1,6})}|(.))", Pattern.DOTALL);
+
+    /** RE2/J 1.8 never ends its search for the other cases of these old Cyrillic letters. */
+    private static final Pattern UNFOLDABLE =
+            Pattern.compile("[\\x{1c80}-\\x{1c88}]|[\\x00-\\x{1c7f}]-[^\\x00-\\x{1c88}]");
+
     private final com.google.re2j.Pattern compiled;
     private final int size;
 
     private BoundedRegex(String pattern, boolean ignoresCase) {
-        size = sizeOf(pattern);
+        size = sizeOf(pattern, ignoresCase || CASE_FLAG.matcher(pattern).find());
         compiled = com.google.re2j.Pattern.compile(pattern, ignoresCase ? com.google.re2j.Pattern.CASE_INSENSITIVE : 0);
     }
 
@@ -65,13 +72,16 @@ public final class BoundedRegex {
         return compiled.matcher(text).find();
     }
 
-    private static int sizeOf(String pattern) {
+    private static int sizeOf(String pattern, boolean mayIgnoreCase) {
         requireSimple(pattern.length() <= MAX_LENGTH);
         Deque<Integer> groupStarts = new ArrayDeque<>();
         int size = 1;
         int operandStart = size;
         for (Matcher token = TOKEN.matcher(pattern); token.find(); size++) {
             String text = token.group();
+            if (mayIgnoreCase && hasUnfoldable(text)) {
+                throw new IllegalArgumentException("the case of U+1C80 to U+1C88 can't be ignored");
+            }
             if (token.group("min") != null) {
                 int times = Integer.parseInt(Objects.requireNonNullElse(token.group("max"), token.group("min")));
                 size += (size - operandStart) * Math.max(0, times - 1);
@@ -87,6 +97,16 @@ public final class BoundedRegex {
             requireSimple(size < MAX_SIZE && groupStarts.size() <= MAX_DEPTH);
         }
         return size;
+    }
+
+    private static boolean hasUnfoldable(String token) {
+        String plain = ESCAPED.matcher(token)
+                .replaceAll(escape -> Matcher.quoteReplacement(
+                        escape.group(1) == null
+                                ? escape.group(2)
+                                : Character.toString(
+                                        Math.min(Integer.parseInt(escape.group(1), 16), Character.MAX_CODE_POINT))));
+        return UNFOLDABLE.matcher(plain).find();
     }
 
     private static void requireSimple(boolean isSimple) {

@@ -23,6 +23,8 @@ class BoundedRegexTest {
                 "(a{999}\\(){999}",
                 "a{999}(?i){999}",
                 "a{999}\\Q\\E{999}",
+                "(?i)\\x{1c80}",
+                "(?si)[a-\\x{2000}]",
                 "(a"
             })
     void invalidAndExplodingPatternsAreRefused(String pattern) {
@@ -32,6 +34,12 @@ class BoundedRegexTest {
     @Test
     void repetitionsInARowOnlyAddUp() {
         assertTrue(BoundedRegex.compile("(ab){20}".repeat(9), true).isFoundIn("x" + "AB".repeat(180)));
+    }
+
+    @Test
+    void anyLetterMayBeInATextWhileCaseIsIgnored() {
+        assertFalse(BoundedRegex.compile("a|bc|\\x{432}x|[\\x{4e00}-\\x{4eff}]", true)
+                .isFoundIn(Character.toString(0x1c80)));
     }
 
     @Test

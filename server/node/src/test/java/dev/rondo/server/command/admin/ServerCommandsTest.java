@@ -87,7 +87,7 @@ class ServerCommandsTest {
                 client.call("ACL", "LIST"));
         assertNull(client.call("ACL", "GETUSER", "nobody"));
         List<?> categories = (List<?>) client.call("ACL", "CAT");
-        assertEquals(21, categories.size());
+        assertEquals(28, categories.size());
         assertTrue(((List<?>) client.call("ACL", "CAT", "string")).contains("append"));
         assertEquals(new Err("ERR Unknown category 'x'"), client.call("ACL", "CAT", "x"));
         assertEquals(2, ((String) client.call("ACL", "GENPASS", "5")).length());

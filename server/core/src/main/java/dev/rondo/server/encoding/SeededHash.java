@@ -34,7 +34,7 @@ public final class SeededHash {
     }
 
     /** SipHash with one round for each word and three at the end. */
-    static long sipHash(byte[] bytes, long key0, long key1) {
+    public static long sipHash(byte[] bytes, long key0, long key1) {
         long v0 = key0 ^ 0x736f6d6570736575L;
         long v1 = key1 ^ 0x646f72616e646f6dL;
         long v2 = key0 ^ 0x6c7967656e657261L;

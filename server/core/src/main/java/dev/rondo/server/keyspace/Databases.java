@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.encoding.FilterDefaults;
 import dev.rondo.server.encoding.Limits;
 import java.util.Comparator;
 import java.util.List;
@@ -27,6 +28,7 @@ public final class Databases {
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
+    private volatile FilterDefaults filterDefaults = FilterDefaults.DEFAULT;
     private volatile GroupRole groupRole = GroupRole.NONE;
     private volatile boolean isReplaying;
     private volatile String source = "";
@@ -150,6 +152,14 @@ public final class Databases {
     /** Sets the limits for future writes. */
     public void limits(Limits newLimits) {
         limits = newLimits;
+    }
+
+    public FilterDefaults filterDefaults() {
+        return filterDefaults;
+    }
+
+    public void filterDefaults(FilterDefaults newDefaults) {
+        filterDefaults = newDefaults;
     }
 
     /** The state of client-side caching that all slots share. */

@@ -7,6 +7,7 @@ import static dev.rondo.server.config.ValueParsers.bytesOrPercentage;
 import static dev.rondo.server.config.ValueParsers.choice;
 import static dev.rondo.server.config.ValueParsers.count;
 import static dev.rondo.server.config.ValueParsers.folder;
+import static dev.rondo.server.config.ValueParsers.fraction;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.integerWithin;
 import static dev.rondo.server.config.ValueParsers.string;
@@ -17,6 +18,7 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.config.Directive.Kind;
 import dev.rondo.server.config.Directive.Trait;
+import dev.rondo.server.encoding.FilterDefaults;
 import dev.rondo.server.keyspace.StoredKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -479,6 +481,31 @@ public final class Config {
     public static final Directive<Long> STREAM_NODE_MAX_ENTRIES = add(live("stream-node-max-entries", 100L, count(0)));
     /** Maximum bytes of a sparse HyperLogLog. */
     public static final Directive<Long> HLL_SPARSE_MAX_BYTES = add(live("hll-sparse-max-bytes", 3000L, anyBytes()));
+
+    // ---- Bloom and Cuckoo filters ----
+
+    /** Rate of false positives of a new Bloom filter. More than 0.25 counts as 0.25. */
+    public static final Directive<Double> BF_ERROR_RATE = add(live("bf-error-rate", 0.01, fraction()));
+    /** Capacity of a new Bloom filter. */
+    public static final Directive<Integer> BF_INITIAL_SIZE =
+            add(live("bf-initial-size", 100, integer(1, FilterDefaults.MAX_CAPACITY)));
+    /** Growth of a new Bloom filter from layer to layer; 0 = it does not grow. */
+    public static final Directive<Integer> BF_EXPANSION_FACTOR =
+            add(live("bf-expansion-factor", 2, integer(0, FilterDefaults.MAX_EXPANSION)));
+    /** Capacity of a new Cuckoo filter. It gets at least two buckets. */
+    public static final Directive<Integer> CF_INITIAL_SIZE =
+            add(live("cf-initial-size", 1024, integer(2, FilterDefaults.MAX_CAPACITY)));
+    /** Items in each bucket of a new Cuckoo filter. */
+    public static final Directive<Integer> CF_BUCKET_SIZE =
+            add(live("cf-bucket-size", 2, integer(1, FilterDefaults.MAX_BUCKET_SIZE)));
+    /** Items that a new Cuckoo filter moves to make room, before it grows. */
+    public static final Directive<Integer> CF_MAX_ITERATIONS =
+            add(live("cf-max-iterations", 20, integer(1, FilterDefaults.MAX_ITERATIONS)));
+    /** Growth of a new Cuckoo filter from layer to layer; 0 = it does not grow. */
+    public static final Directive<Integer> CF_EXPANSION_FACTOR =
+            add(live("cf-expansion-factor", 1, integer(0, FilterDefaults.MAX_EXPANSION)));
+    /** Number of layers at which a Cuckoo filter refuses more items. */
+    public static final Directive<Integer> CF_MAX_EXPANSIONS = add(live("cf-max-expansions", 32, integer(1, 65_536)));
 
     private static final Map<String, Directive<?>> BY_NAME = new LinkedHashMap<>();
 

@@ -1,5 +1,7 @@
 package dev.rondo.server.config;
 
+import dev.rondo.server.encoding.ScoreText;
+import dev.rondo.server.resp.Ascii;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,6 +142,25 @@ final class ValueParsers {
     /** Any number from 0 on. A number out of range becomes the nearest bound. */
     static ValueParser<Integer> integerWithin(int least, int most) {
         return (text, present) -> (int) Math.max(least, Math.min(most, number(text, 0, Integer.MAX_VALUE)));
+    }
+
+    /** A number between 0 and 1, and neither of them. */
+    static ValueParser<Double> fraction() {
+        return new ValueParser<>() {
+            @Override
+            public Double parse(String text, Double present) throws ConfigException {
+                double value = ScoreText.parse(Ascii.bytes(text));
+                if (value > 0 && value < 1) {
+                    return value;
+                }
+                throw new ConfigException("argument must be between 0 and 1 exclusive");
+            }
+
+            @Override
+            public String format(Double value) {
+                return ScoreText.text(value);
+            }
+        };
     }
 
     /** A number of things, at least {@code least}. */

@@ -50,6 +50,12 @@ public final class ByteTargets {
             string: APPEND k x|SETRANGE k 3 y|SETBIT k 9 1|INCR k
             list: LRANGE k 0 -1|LINDEX k -1|LPOS k b|LINSERT k AFTER a b|LSET k 0 z|SORT k ALPHA|LREM k 0 a|LTRIM k 1 -2
             array: ARSCAN k 0 999|AROP k 0 999 SUM|ARLASTITEMS k 9|ARINFO k FULL|ARINSERT k a|ARRING k 3 b|ARDEL k 0
+            MBbloom--: BF.MADD k a b c|BF.EXISTS k d|BF.INFO k|BF.DEBUG k|BF.SCANDUMP k 0|BF.LOADCHUNK k 3 ab
+            bloomfltr: BF.MADD k a b c|BF.EXISTS k d|BF.INFO k MAXSCALEDCAPACITY|BF.DEBUG k
+            MBbloomCF: CF.INSERT k ITEMS a a a a a b|CF.DEL k a|CF.COMPACT k|CF.SCANDUMP k 1|CF.LOADCHUNK k 3 ab
+            CMSk-TYPE: CMS.INCRBY k a 9|CMS.QUERY k b|CMS.MERGE k 2 k k
+            TopK-TYPE: TOPK.ADD k a b|TOPK.INCRBY k c 999|TOPK.COUNT k a|TOPK.LIST k WITHCOUNT
+            TDIS-TYPE: TDIGEST.QUANTILE k 0.3|TDIGEST.RANK k 2|TDIGEST.ADD k 1 5|TDIGEST.MERGE k 1 k COMPRESSION 1
             hash: HGETALL k|HSCAN k 0|HRANDFIELD k -3|HSET k a 1 b 2|HINCRBY k b 1|HEXPIRE k 9 FIELDS 1 b|HDEL k a
             set: SMEMBERS k|SRANDMEMBER k -3|SISMEMBER k 1|SINTER k k|SADD k 5 x|SREM k 5|SPOP k
             zset: ZRANGE k 0 -1 WITHSCORES|ZRANGEBYLEX k - +|ZRANGEBYSCORE k 1 2|ZADD k 3 a|ZINCRBY k 1 b|ZRANK k b
@@ -68,6 +74,7 @@ public final class ByteTargets {
                 new ByteTarget("commands", NoRefusal.class, 256, this::runCommands),
                 new ByteTarget("patterns", NoRefusal.class, 1, ByteTargets::match),
                 new ByteTarget("dumps", RdbFormatException.class, 16, this::restore),
+                new ByteTarget("filter-headers", NoRefusal.class, 64, this::loadFilter),
                 new ByteTarget("rdb-files", RdbFormatException.class, 16, ByteTargets::readFile),
                 new ByteTarget(
                         "function-dumps", FunctionPayload.FormatException.class, 1, ByteTargets::restoreFunctions),
@@ -137,6 +144,20 @@ public final class ByteTargets {
         }
         commands.clear();
         commands.run(new byte[][] {Ascii.bytes("RESTORE"), Ascii.bytes("k"), Ascii.bytes("0"), payload});
+        useKey();
+    }
+
+    /** Gives the input to the commands that create a filter from bytes. At most one of them succeeds. */
+    private void loadFilter(byte[] input) {
+        commands.clear();
+        for (String start : List.of("BF.LOADCHUNK k 1", "CF.LOADCHUNK k 1", "BF.LOAD k")) {
+            commands.run(
+                    Stream.concat(Arrays.stream(words(start)), Stream.of(input)).toArray(byte[][]::new));
+        }
+        useKey();
+    }
+
+    private void useKey() {
         String type = Ascii.string(Objects.requireNonNull(commands.run(words("TYPE k"))));
         USES.getOrDefault(type.strip().substring(1), List.of()).forEach(commands::run);
         commands.run(words("DUMP k"));

@@ -29,6 +29,7 @@ final class DataCommands {
     private static final long NOW_MS = 1_700_000_000_000L;
     private static final int MAX_STRING_BYTES = 1 << 20;
 
+    private static final int MAX_DATA_BYTES = 4 << 20; // a short command may ask for a filter of gigabytes
     private static final byte[] TAG = Ascii.bytes("{t}");
     private static final byte[][] FLUSHALL = {Ascii.bytes("FLUSHALL")};
 
@@ -45,6 +46,10 @@ final class DataCommands {
             () -> random.nextLong(),
             new KeyspaceEvents(new Broker(Relay.NONE)),
             true);
+
+    DataCommands() {
+        databases.memory().heapBytes(MAX_DATA_BYTES);
+    }
 
     /** Returns the commands by the names that ACL rules use. */
     public CommandCatalog catalog() {
@@ -98,6 +103,7 @@ final class DataCommands {
             call.collectEffects();
             call.commit();
         } finally {
+            call.releaseRoom();
             slot.unlock();
         }
         return reply.toByteArray();

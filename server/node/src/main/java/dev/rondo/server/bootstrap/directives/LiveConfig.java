@@ -9,6 +9,7 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Observers;
 import dev.rondo.server.dispatch.OutputPolicy;
+import dev.rondo.server.encoding.FilterDefaults;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.jvm.Sizing;
 import dev.rondo.server.keyspace.Databases;
@@ -100,6 +101,7 @@ public final class LiveConfig {
         listener.follow(listenerSettings.get());
         clients.all().forEach(outputPolicy::apply);
         databases.limits(limits());
+        databases.filterDefaults(filterDefaults());
         databases.memory().rules(evictionRules());
         databases.tracking().maxKeys(config.get(Config.TRACKING_TABLE_MAX_KEYS));
         observe();
@@ -138,6 +140,18 @@ public final class LiveConfig {
                 config.get(Config.EVICTION_TENACITY),
                 config.get(Config.LFU_LOG_FACTOR),
                 config.get(Config.LFU_DECAY_TIME));
+    }
+
+    private FilterDefaults filterDefaults() {
+        return new FilterDefaults(
+                config.get(Config.BF_ERROR_RATE),
+                config.get(Config.BF_INITIAL_SIZE),
+                config.get(Config.BF_EXPANSION_FACTOR),
+                config.get(Config.CF_INITIAL_SIZE),
+                config.get(Config.CF_BUCKET_SIZE),
+                config.get(Config.CF_MAX_ITERATIONS),
+                config.get(Config.CF_EXPANSION_FACTOR),
+                config.get(Config.CF_MAX_EXPANSIONS));
     }
 
     private Limits limits() {

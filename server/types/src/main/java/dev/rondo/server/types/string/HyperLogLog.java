@@ -1,5 +1,6 @@
 package dev.rondo.server.types.string;
 
+import dev.rondo.server.encoding.MurmurHash;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
@@ -115,7 +116,7 @@ public final class HyperLogLog {
      * @param maxSparseBytes maximum length of a sparse string; a string that would grow beyond this becomes dense
      */
     public Update add(byte[] element, long maxSparseBytes) {
-        long hash = MurmurHash64.hash(element, SEED);
+        long hash = MurmurHash.hash64(element, SEED);
         int index = (int) hash & REGISTERS - 1;
         int value = Long.numberOfTrailingZeros(hash >>> INDEX_BITS | 1L << RUN_BITS) + 1;
         return raise(index, value, maxSparseBytes);

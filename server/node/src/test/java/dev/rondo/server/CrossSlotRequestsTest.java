@@ -269,4 +269,13 @@ class CrossSlotRequestsTest {
         assertTrue(refusal.startsWith("cross-slot-transactions yes needs commit-mode raft"), refusal);
         ConfiguredCommits.check(config.set("commit-mode", "raft"));
     }
+
+    /** Such a request has only copies of its named keys, so the pattern would find nothing. */
+    @Test
+    void sortReadsFurtherKeysOnlyInARequestForOneSlot() {
+        client.call("RPUSH", "a", "x");
+        assertEquals(1L, client.call("MSETEX", "2", "{a}x", "1", "b", "2", "NX"));
+        assertEquals(List.of("1"), client.call("SORT", "a", "ALPHA", "GET", "{a}*"));
+        expectError("ERR GET option of SORT denied", client.call("SORT", "a", "ALPHA", "GET", "{a}*", "STORE", "b"));
+    }
 }

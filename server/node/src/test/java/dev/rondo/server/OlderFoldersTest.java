@@ -65,6 +65,13 @@ class OlderFoldersTest {
                 assertTrue(nodes.route(0, command.split(" ")).toString().contains("only database 0 until"), command);
             }
             assertNewTypesAreRefused(nodes);
+            for (String command : List.of(
+                    "CONFIG SET notify-keyspace-events AS",
+                    "ZUNIONSTORE z 1 z AGGREGATE COUNT",
+                    "BITOP ONE ONE ONE",
+                    "GEOSEARCHSTORE g g BYPOLYGON 3 0 0 1 0 0 1")) {
+                assertTrue(nodes.route(0, command.split(" ")).toString().contains("upgrade finish"), command);
+            }
             String[] newPolicy = {"CONFIG", "SET", "maxmemory-policy", "allkeys-s3fifo"};
             assertTrue(nodes.ask(0, newPolicy).toString().contains("until 'rondo admin upgrade finish'"));
 

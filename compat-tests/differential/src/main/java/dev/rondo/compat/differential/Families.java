@@ -144,7 +144,7 @@ public final class Families {
                         1,
                         ReplyRule.EXACT,
                         "SCAN",
-                        drawn(draw -> draw.oneOf("abc", "1x", " 1", "99999999999999999999")))
+                        drawn(draw -> draw.oneOf("abc", "1x", "1 ", "99999999999999999999")))
                 .unspoiled(1, ReplyRule.EXACT, "SCAN")
                 .command(2, ReplyRule.SAME_KIND, "RANDOMKEY")
                 // counts expired keys until the server finds them, so the result depends on timing
@@ -233,7 +233,7 @@ public final class Families {
                 oneWordOf("NX", "XX"));
     }
 
-    private static Arg expiryOption() {
+    static Arg expiryOption() {
         return anyOf(
                 option("EX", ttlSeconds()),
                 option("PX", ttlMillis()),

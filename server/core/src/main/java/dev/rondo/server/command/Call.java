@@ -4,6 +4,7 @@ import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
@@ -556,6 +557,12 @@ public final class Call extends Invocation {
         return maintenance;
     }
 
+    /** The type of a live key in a locked slot; null if the key is missing. */
+    public @Nullable DataType<?> typeOf(Slot home, byte[] key) {
+        Entry entry = peek(home, key);
+        return entry == null ? null : entry.type();
+    }
+
     /** Like {@link #read}, for a key that must hold a string. */
     public @Nullable StringBytes readString(byte[] key) {
         Entry entry = read(key);
@@ -638,10 +645,18 @@ public final class Call extends Invocation {
 
     /** Sets the value of a key, which can have any type, and removes its expiry. */
     public Entry set(byte[] key, Object value) {
-        return set(key, write(key), value, false);
+        return overwrite(key, write(key), value, false);
     }
 
     /** Like {@link #set(byte[], Object)}. {@code present} is the result of {@link #write}. */
+    public Entry overwrite(byte[] key, @Nullable Entry present, Object value, boolean keepExpiry) {
+        DataType<?> former = present == null ? null : present.type();
+        Entry entry = set(key, present, value, keepExpiry);
+        overwritten(slotOf(key), entry, former);
+        return entry;
+    }
+
+    /** Like {@link #overwrite}, for a value that follows from the old one, such as a sum. */
     public Entry set(byte[] key, @Nullable Entry present, Object value, boolean keepExpiry) {
         Slot home = slotOf(key);
         Entry entry = present;
@@ -748,11 +763,20 @@ public final class Call extends Invocation {
      * @param event the event of the removal; the event of the key's deletion may follow it
      */
     public void changedOrEmptied(Entry entry, EventClass of, String event) {
-        if (((Value) entry.value()).isEmpty()) {
-            event(of, event, entry);
+        changedOrEmptied(entry, of, event, List.of());
+    }
+
+    /** The same for an event that names the changed parts of the value, such as the fields of a hash. */
+    public void changedOrEmptied(Entry entry, EventClass of, String event, List<byte[]> subkeys) {
+        boolean isEmpty = ((Value) entry.value()).isEmpty();
+        if (!isEmpty) {
+            changed(entry);
+        }
+        if (events.isChosen(of)) {
+            event(of, event, slotOf(entry), entry, subkeys);
+        }
+        if (isEmpty) {
             delete(entry.name());
-        } else {
-            changed(entry, of, event);
         }
     }
 
@@ -802,14 +826,28 @@ public final class Call extends Invocation {
     /** Like {@link #event(EventClass, String, byte[])}, for a key of the given slot. Replays publish no events. */
     private void event(EventClass of, String event, Slot home, byte[] key) {
         if (events.isChosen(of) && !isApplying()) {
-            events.publish(event, home.database() + prefix(), key);
+            events.publish(event, home.database() + prefix(), key, List.of());
         }
     }
 
     /** The same for an entry of any database. */
     public void event(EventClass of, String event, Slot home, Entry entry) {
+        event(of, event, home, entry, List.of());
+    }
+
+    void event(EventClass of, String event, Slot home, Entry entry, List<byte[]> subkeys) {
         if (events.isChosen(of) && !isApplying()) {
-            events.publish(event, home.database() + entry.prefix(), entry.name());
+            events.publish(event, home.database() + entry.prefix(), entry.name(), subkeys);
+        }
+    }
+
+    /** Publishes that an entry has replaced a value of the type {@code former}; nothing if that is null. */
+    public void overwritten(Slot home, Entry entry, @Nullable DataType<?> former) {
+        if (former != null) {
+            event(EventClass.OVERWRITTEN, "overwritten", home, entry);
+            if (former != entry.type()) {
+                event(EventClass.TYPE_CHANGED, "type_changed", home, entry);
+            }
         }
     }
 

@@ -78,6 +78,7 @@ public final class CommandSpec {
     private boolean hasSingleKey;
     private int argumentsWithSingleKey; // for a command with a list of keys, such as MGET; otherwise 0
     private @Nullable ToIntFunction<byte[][]> otherDatabase;
+    private Predicate<byte[][]> maySplit = arguments -> true;
     private Predicate<byte[][]> readsUnnamedKeys = arguments -> false;
     private int[] databaseArguments = {};
     private boolean runsInTransactionState;
@@ -141,7 +142,19 @@ public final class CommandSpec {
 
     /** Adds keys that follow their number. The number is the argument {@code countAt}. */
     public CommandSpec countedKeys(int countAt, String... keyFlags) {
-        keySpecs.add(KeySpec.counted(countAt, keyFlags));
+        keySpecs.add(KeySpec.counted(countAt, 1, keyFlags));
+        return this;
+    }
+
+    /** Like {@link #countedKeys}, with a value after each key. */
+    public CommandSpec countedPairs(int countAt, String... keyFlags) {
+        keySpecs.add(KeySpec.counted(countAt, 2, keyFlags));
+        return this;
+    }
+
+    /** Tells which requests of a {@code multi_shard} command may be split by slot. By default, all may. */
+    public CommandSpec splitsIf(Predicate<byte[][]> condition) {
+        maySplit = condition;
         return this;
     }
 
@@ -554,6 +567,10 @@ public final class CommandSpec {
 
     public boolean readsUnnamedKeys(byte[][] arguments) {
         return readsUnnamedKeys.test(arguments);
+    }
+
+    public boolean maySplit(byte[][] arguments) {
+        return maySplit.test(arguments);
     }
 
     public boolean isNotQueued() {

@@ -14,6 +14,8 @@ public enum EventClass {
     MODULE('d'),
     ARRAY('a'),
     NEW('n'),
+    OVERWRITTEN('o'),
+    TYPE_CHANGED('c'),
     KEY_MISS('m');
 
     private final char letter;

@@ -48,8 +48,8 @@ public final class FloatIncrement {
         return Ascii.bytes(sum.toString());
     }
 
-    /** Returns null for an infinity. */
-    private static @Nullable LongDouble parse(byte[] text, String error) {
+    /** Parses a number, or rejects the command with {@code error}. Returns null for an infinity. */
+    public static @Nullable LongDouble parse(byte[] text, String error) {
         LongDouble number = LongDouble.parse(text);
         if (number == null && !LongDouble.isInfinity(text)) {
             throw new CommandException(error);

@@ -260,6 +260,13 @@ public abstract sealed class Invocation permits Call {
         return applying || isFromSource;
     }
 
+    /**
+     * Whether the request has keys in several slots of a cluster. It then sees only copies of the keys that it names.
+     */
+    public boolean isOnCopies() {
+        return keyspace != databases.get(keyspace.database());
+    }
+
     /** Whether the node is part of a cluster. */
     public boolean isCluster() {
         return cluster;

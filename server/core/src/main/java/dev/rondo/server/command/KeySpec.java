@@ -33,8 +33,8 @@ public record KeySpec(int first, int last, int step, int countAt, @Nullable Stri
     }
 
     /** Keys that follow their number, which is the argument {@code countAt}. */
-    static KeySpec counted(int countAt, String... flags) {
-        return new KeySpec(countAt + 1, 0, 1, countAt, null, List.of(flags));
+    static KeySpec counted(int countAt, int step, String... flags) {
+        return new KeySpec(countAt + 1, 0, step, countAt, null, List.of(flags));
     }
 
     /** One key after a keyword at the index {@code from} or later. */
@@ -90,7 +90,8 @@ public record KeySpec(int first, int last, int step, int countAt, @Nullable Stri
             return last >= 0 ? Math.min(last, arguments.length - 1) : arguments.length + last;
         }
         Long count = countAt < arguments.length ? Arguments.longOrNull(arguments[countAt]) : null;
-        return count == null || count < 0 || count > arguments.length - first ? -1 : first + (int) (long) count - 1;
+        int most = (arguments.length - first + step - 1) / step;
+        return count == null || count < 0 || count > most ? -1 : first + ((int) (long) count - 1) * step;
     }
 
     /** The arguments at these positions; null for null. */

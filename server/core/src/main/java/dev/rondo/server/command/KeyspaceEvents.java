@@ -1,7 +1,11 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.resp.Ascii;
+import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * Publishes keyspace events to the subscribers of this node. Nodes do not forward events. Only the primary of a slot
@@ -13,8 +17,29 @@ import java.util.Arrays;
  * @see <a href="https://redis.io/docs/latest/develop/use/keyspace-notifications/">for the channels</a>
  */
 public final class KeyspaceEvents {
-    /** The classes of "A": all but new keys, which have another event too, and misses, which are no changes. */
-    private static final String ALL = "g$lshzxetd";
+    /** The classes of "A". It lacks those that accompany another event, and misses, which are no changes. */
+    public static final String ALL = "g$lshzxetda";
+
+    /** The kinds of channels. Subkeys are the parts of a value, such as the fields of a hash. */
+    private enum Kind {
+        KEYSPACE('K'),
+        KEYEVENT('E'),
+        SUBKEYSPACE('S'),
+        SUBKEYEVENT('T'),
+        SUBKEYSPACEITEM('I'),
+        SUBKEYSPACEEVENT('V');
+
+        private final char letter;
+        private final String prefix = "__" + name().toLowerCase(Locale.ROOT) + "@";
+
+        Kind(char letter) {
+            this.letter = letter;
+        }
+
+        boolean needsSubkeys() {
+            return this != KEYSPACE && this != KEYEVENT;
+        }
+    }
 
     /** The channels of this node. */
     public interface Channels {
@@ -26,24 +51,24 @@ public final class KeyspaceEvents {
     }
 
     private final Channels channels;
-    private volatile int chosen; // one bit for each class; 0 if neither channel is enabled
-    private volatile boolean onKeyChannel;
-    private volatile boolean onEventChannel;
+    private volatile int chosen; // one bit for each class; 0 if no kind of channel is enabled
+    private volatile List<Kind> kinds = List.of();
 
     public KeyspaceEvents(Channels channels) {
         this.channels = channels;
     }
 
-    /** Enables classes and channels (K, E) by the letters of {@code notify-keyspace-events}. */
+    /** Enables classes and channels by the letters of {@code notify-keyspace-events}. */
     public void choose(String letters) {
         String all = letters.replace("A", ALL);
         int classes = 0;
         for (EventClass each : EventClass.values()) {
             classes |= all.indexOf(each.letter()) < 0 ? 0 : bit(each);
         }
-        onKeyChannel = all.contains("K");
-        onEventChannel = all.contains("E");
-        chosen = onKeyChannel || onEventChannel ? classes : 0;
+        kinds = Stream.of(Kind.values())
+                .filter(kind -> all.indexOf(kind.letter) >= 0)
+                .toList();
+        chosen = kinds.isEmpty() ? 0 : classes;
     }
 
     private static int bit(EventClass of) {
@@ -55,24 +80,54 @@ public final class KeyspaceEvents {
         return (chosen & bit(of)) != 0;
     }
 
-    /** Publishes an event. Its class must be {@linkplain #isChosen enabled}. */
-    public void publish(String event, int database, byte[] key) {
+    /**
+     * Publishes an event. Its class must be {@linkplain #isChosen enabled}.
+     *
+     * @param subkeys empty if the event concerns the whole key
+     */
+    public void publish(String event, int database, byte[] key, List<byte[]> subkeys) {
         if (channels.isUnheard()) {
             return;
         }
         byte[] name = Ascii.bytes(event);
-        if (onKeyChannel) {
-            channels.deliver(channel("__keyspace@", database, key), name);
-        }
-        if (onEventChannel) {
-            channels.deliver(channel("__keyevent@", database, name), key);
+        for (Kind kind : kinds) {
+            if (!kind.needsSubkeys() || !subkeys.isEmpty()) {
+                deliver(kind, Ascii.bytes(kind.prefix + database + "__"), name, key, subkeys);
+            }
         }
     }
 
-    private static byte[] channel(String prefix, int database, byte[] name) {
-        byte[] start = Ascii.bytes(prefix + database + "__:");
-        byte[] channel = Arrays.copyOf(start, start.length + name.length);
-        System.arraycopy(name, 0, channel, start.length, name.length);
-        return channel;
+    private void deliver(Kind kind, byte[] prefix, byte[] event, byte[] key, List<byte[]> subkeys) {
+        switch (kind) {
+            case KEYSPACE -> channels.deliver(join(prefix, ':', key), event);
+            case KEYEVENT -> channels.deliver(join(prefix, ':', event), key);
+            case SUBKEYSPACE -> channels.deliver(join(prefix, ':', key), join(event, '|', withLengths(subkeys)));
+            case SUBKEYEVENT ->
+                channels.deliver(join(prefix, ':', event), join(withLengths(List.of(key)), '|', withLengths(subkeys)));
+            case SUBKEYSPACEEVENT -> channels.deliver(join(prefix, ':', join(event, '|', key)), withLengths(subkeys));
+            case SUBKEYSPACEITEM -> {
+                if (Ascii.string(key).indexOf('\n') < 0) { // otherwise the channel would be ambiguous
+                    byte[] ofKey = join(prefix, ':', key);
+                    subkeys.forEach(subkey -> channels.deliver(join(ofKey, '\n', subkey), event));
+                }
+            }
+        }
+    }
+
+    /** A text such as "3:age,4:name". */
+    private static byte[] withLengths(List<byte[]> names) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        for (byte[] name : names) {
+            text.writeBytes(Ascii.bytes((text.size() == 0 ? "" : ",") + name.length + ":"));
+            text.writeBytes(name);
+        }
+        return text.toByteArray();
+    }
+
+    private static byte[] join(byte[] first, char separator, byte[] second) {
+        byte[] both = Arrays.copyOf(first, first.length + 1 + second.length);
+        both[first.length] = (byte) separator;
+        System.arraycopy(second, 0, both, first.length + 1, second.length);
+        return both;
     }
 }

@@ -4,6 +4,7 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import java.util.List;
 
 /**
  * Changes that a primary makes without a write of a client. It removes expired keys and hash fields when a {@link Call}
@@ -84,10 +85,10 @@ public final class Maintenance {
      *
      * @param effect the command that removes the same parts on a replica
      */
-    public void removedParts(Slot home, Entry entry, EventClass of, String event, byte[][] effect) {
+    public void removedParts(Slot home, Entry entry, EventClass of, String event, List<byte[]> parts, byte[][] effect) {
         call.addMaintenance(home, entry, effect);
         home.changed(entry);
-        call.event(of, event, home, entry);
+        call.event(of, event, home, entry, parts);
         if (((Value) entry.value()).isEmpty()) {
             home.remove(entry, entry.version());
             call.event(EventClass.GENERIC, "del", home, entry);

@@ -100,7 +100,8 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
             throw undeclared(spec, "it has neither keys nor a request_policy tip");
         }
         if (request == RequestPolicy.MULTI_SHARD && !hasOnlyKeyGroups(spec)) {
-            throw undeclared(spec, "multi_shard needs one range of keys from the first argument to the last");
+            throw undeclared(
+                    spec, "multi_shard needs one range of keys from the first argument to the last, or a count");
         }
         return new Routing(request, tip(spec, "response_policy:", ResponsePolicy.DEFAULT), "");
     }
@@ -127,7 +128,9 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
 
     private static boolean hasOnlyKeyGroups(CommandSpec spec) {
         return spec.keySpecs().size() == 1
-                && spec.keySpecs().stream().allMatch(keys -> keys.isRange() && keys.first() == 1 && keys.last() == -1);
+                && spec.keySpecs().stream()
+                        .allMatch(keys ->
+                                keys.countAt() == 1 || keys.isRange() && keys.first() == 1 && keys.last() == -1);
     }
 
     private static <P extends Enum<P>> P tip(CommandSpec spec, String prefix, P otherwise) {

@@ -64,10 +64,12 @@ public final class Scan {
         found.add(name);
     }
 
-    /** Adds a matching element with its value to the reply. */
+    /** Adds a matching element to the reply, with its value unless the options omit values. */
     public void add(byte[] name, byte[] value) {
         found.add(name);
-        found.add(value);
+        if (!options.namesOnly()) {
+            found.add(value);
+        }
     }
 
     /** Replies with the next cursor and the elements found. */

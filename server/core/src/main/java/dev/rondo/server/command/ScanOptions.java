@@ -10,30 +10,36 @@ import org.jspecify.annotations.Nullable;
  * @param count approximate number of elements to visit in one call
  * @param pattern the pattern that the elements must match; null for all elements
  * @param type the name of the type that a key must have; null for any type
+ * @param namesOnly whether the reply omits values or scores
  */
-public record ScanOptions(long count, @Nullable Glob pattern, @Nullable String type) {
+public record ScanOptions(long count, @Nullable Glob pattern, @Nullable String type, boolean namesOnly) {
     private static final long DEFAULT_COUNT = 10;
 
     /** Parses the options of SCAN, which follow the cursor. */
     public static ScanOptions ofScan(byte[][] arguments) {
-        return parse(arguments, 2, true);
+        return parse(arguments, 2, "scan");
     }
 
     /** Parses the options for a scan of one collection, which follow the key and the cursor. */
-    public static ScanOptions ofCollection(byte[][] arguments) {
-        return parse(arguments, 3, false);
+    public static ScanOptions ofCollection(Call call) {
+        return parse(call.arguments(), 3, call.spec().name());
     }
 
-    private static ScanOptions parse(byte[][] arguments, int from, boolean ofKeys) {
+    private static ScanOptions parse(byte[][] arguments, int from, String command) {
         long count = DEFAULT_COUNT;
         byte[] pattern = null;
         String type = null;
-        for (int i = from; i < arguments.length; i += 2) {
+        boolean namesOnly = false;
+        for (int i = from; i < arguments.length; i++) {
+            byte[] option = arguments[i];
+            if (omitsValues(option, command)) {
+                namesOnly = true;
+                continue;
+            }
             if (i + 1 == arguments.length) {
                 throw CommandException.syntax();
             }
-            byte[] option = arguments[i];
-            byte[] value = arguments[i + 1];
+            byte[] value = arguments[++i];
             if (Arguments.is(option, "count")) {
                 count = Arguments.toLong(value);
                 if (count < 1) {
@@ -41,21 +47,32 @@ public record ScanOptions(long count, @Nullable Glob pattern, @Nullable String t
                 }
             } else if (Arguments.is(option, "match")) {
                 pattern = value.length == 1 && value[0] == '*' ? null : value;
-            } else if (ofKeys && Arguments.is(option, "type")) {
+            } else if (command.equals("scan") && Arguments.is(option, "type")) {
                 type = Ascii.string(value);
             } else {
                 throw CommandException.syntax();
             }
         }
-        return new ScanOptions(count, pattern == null ? null : Arguments.toGlob(pattern), type);
+        return new ScanOptions(count, pattern == null ? null : Arguments.toGlob(pattern), type, namesOnly);
     }
 
-    /** Parses a cursor. As with C's strtoul, a zero byte ends the number, but leading blanks are not allowed. */
+    private static boolean omitsValues(byte[] option, String command) {
+        if (!Arguments.is(option, "novalues")) {
+            return command.equals("zscan") && Arguments.is(option, "noscores");
+        }
+        if (!command.equals("hscan")) {
+            throw new CommandException("ERR NOVALUES option can only be used in HSCAN");
+        }
+        return true;
+    }
+
+    /** Parses a cursor as C's strtoull does, but refuses a plain negative integer. A zero byte ends the number. */
     public static long cursor(byte[] text) {
         String digits = Ascii.cString(text);
-        if (digits.isEmpty()) {
-            return 0;
+        if (digits.startsWith("-") && Ascii.isLong(Ascii.bytes(digits))) {
+            throw new CommandException("ERR invalid cursor");
         }
+        digits = digits.stripLeading();
         boolean negative = digits.startsWith("-");
         if (negative || digits.startsWith("+")) {
             digits = digits.substring(1);

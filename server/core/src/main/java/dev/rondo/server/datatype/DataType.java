@@ -55,8 +55,8 @@ public interface DataType<V> {
     }
 
     /** Redis's name for the encoding of an entry's value, as OBJECT ENCODING returns it. */
-    static String encoding(Object value) {
-        return value instanceof Value typed ? typed.encoding() : StringValue.encoding(value);
+    static String encoding(Object value, int keyLength) {
+        return value instanceof Value typed ? typed.encoding() : StringValue.encoding(value, keyLength);
     }
 
     /** A copy of an entry's value that is not affected by later changes. */

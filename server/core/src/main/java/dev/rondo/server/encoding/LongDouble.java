@@ -32,7 +32,14 @@ public final class LongDouble {
     private static final List<BigInteger> POWERS_OF_TEN =
             Stream.iterate(BigInteger.ONE, BigInteger.TEN::multiply).limit(32).toList();
 
-    private static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0);
+    public static final LongDouble ZERO = new LongDouble(BigInteger.ZERO, 0);
+
+    /** The largest number. */
+    public static final LongDouble MAX = new LongDouble(
+            BigInteger.ONE.shiftLeft(PRECISION_BITS).subtract(BigInteger.ONE), MAX_EXPONENT_BITS - PRECISION_BITS);
+
+    /** Stands for infinity in comparisons. Its sum with any number is out of range. */
+    public static final LongDouble BEYOND_RANGE = new LongDouble(BigInteger.ONE, MAX_EXPONENT_BITS + 1);
 
     // The number is mantissa * 2^exponent.
     private final BigInteger mantissa;
@@ -91,6 +98,14 @@ public final class LongDouble {
     public @Nullable LongDouble plus(LongDouble other) {
         int lower = Math.min(exponent, other.exponent);
         return round(mantissa.shiftLeft(exponent - lower).add(other.mantissa.shiftLeft(other.exponent - lower)), lower);
+    }
+
+    public LongDouble negate() {
+        return new LongDouble(mantissa.negate(), exponent);
+    }
+
+    public boolean isLessThan(LongDouble other) {
+        return compareWith(other) < 0;
     }
 
     /**
@@ -182,9 +197,7 @@ public final class LongDouble {
             boolean hex = at + 1 < text.length && text[at] == '0' && Ascii.lower(text[at + 1]) == 'x';
             at += hex ? 2 : 0;
             LongDouble magnitude = hex ? scaled(16, 'p') : scaled(10, 'e');
-            return magnitude == null || !negative
-                    ? magnitude
-                    : new LongDouble(magnitude.mantissa.negate(), magnitude.exponent);
+            return magnitude == null || !negative ? magnitude : magnitude.negate();
         }
 
         private @Nullable LongDouble scaled(int radix, char exponentMark) {

@@ -225,28 +225,10 @@ public final class ScoreText {
         if (Ascii.isLong(text, from, text.length)) {
             return Ascii.toLong(text, from, text.length);
         }
-        return parseLoosely(Ascii.cString(text).substring(from), true);
+        return parseLoosely(Ascii.cString(text).substring(from));
     }
 
-    /**
-     * Parses a text as SORT does. This is {@link #parse} with some exceptions:
-     *
-     * <ul>
-     *   <li>An empty text is 0.
-     *   <li>Leading blanks are skipped.
-     *   <li>A zero byte ends the text.
-     *   <li>A fraction so small that it loses digits is NaN.
-     * </ul>
-     */
-    public static double parseWeight(byte[] text) {
-        if (Ascii.isLong(text)) {
-            return Ascii.toLong(text);
-        }
-        double weight = parseLoosely(Ascii.cString(text), false);
-        return weight != 0 && Math.abs(weight) < Double.MIN_NORMAL ? Double.NaN : weight;
-    }
-
-    private static double parseLoosely(String text, boolean outOfRange) {
+    private static double parseLoosely(String text) {
         if (text.isEmpty()) {
             return 0;
         }
@@ -254,7 +236,7 @@ public final class ScoreText {
         while (start < text.length() && isSpace(text.charAt(start))) {
             start++;
         }
-        return parse(text.substring(start), outOfRange);
+        return parse(text.substring(start), true);
     }
 
     private static boolean isSpace(char c) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@link Long}: Redis's encoding "int"
- *   <li>an immutable {@code byte[]}: "embstr" up to 44 bytes, "raw" above
+ *   <li>an immutable {@code byte[]}: "embstr" if it has up to 41 bytes together with its key, else "raw"
  *   <li>a {@link RawString}: "raw" at any length
  *   <li>a {@link ChunkedString}: "raw"; valid only until its key changes, unless it is a {@link #copy}
  * </ul>
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Parameters named {@code string} accept all four. Pure functions.
  */
 public final class StringValue {
-    public static final int MAX_EMBEDDED_BYTES = 44;
+    public static final int MAX_EMBEDDED_BYTES = 41;
 
     public static final StringBytes EMPTY = StringBytes.of(new byte[0]);
 
@@ -86,11 +86,11 @@ public final class StringValue {
     }
 
     /** Redis's name for the encoding: "int", "embstr" or "raw". */
-    public static String encoding(Object string) {
+    public static String encoding(Object string, int keyLength) {
         if (string instanceof Long) {
             return "int";
         }
-        return string instanceof byte[] bytes && bytes.length <= MAX_EMBEDDED_BYTES ? "embstr" : "raw";
+        return string instanceof byte[] bytes && bytes.length <= MAX_EMBEDDED_BYTES - keyLength ? "embstr" : "raw";
     }
 
     /** A new "raw" string that may be changed through its {@link #view}: {@code start}, and zeros up to a length. */

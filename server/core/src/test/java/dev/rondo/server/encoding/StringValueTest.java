@@ -21,7 +21,7 @@ class StringValueTest {
     void canonicalIntegersAreHeldAsIntegers(String text) {
         Object value = StringValue.of(Ascii.bytes(text));
         assertInstanceOf(Long.class, value);
-        assertEquals("int", StringValue.encoding(value));
+        assertEquals("int", StringValue.encoding(value, 1));
         assertEquals(text, Ascii.string(StringValue.bytes(value)));
         assertEquals(text.length(), StringValue.length(value));
     }
@@ -32,14 +32,14 @@ class StringValueTest {
         byte[] bytes = Ascii.bytes(text);
         Object value = StringValue.of(bytes);
         assertSame(bytes, value);
-        assertEquals("embstr", StringValue.encoding(value));
+        assertEquals("embstr", StringValue.encoding(value, 1));
     }
 
     @Test
     void longStringsAreRaw() {
-        assertEquals("embstr", StringValue.encoding(new byte[44]));
-        assertEquals("raw", StringValue.encoding(new byte[45]));
-        assertEquals("raw", StringValue.encoding(new RawString(Ascii.bytes("1"))));
+        assertEquals("embstr", StringValue.encoding(new byte[40], 1));
+        assertEquals("raw", StringValue.encoding(new byte[40], 2));
+        assertEquals("raw", StringValue.encoding(new RawString(Ascii.bytes("1")), 1));
     }
 
     @Test
@@ -60,7 +60,7 @@ class StringValueTest {
         Object copy = StringValue.copy(raw);
         StringValue.view(raw).set(0, 'x');
         assertEquals("abc", Ascii.string(StringValue.bytes(copy)));
-        assertEquals("raw", StringValue.encoding(copy));
+        assertEquals("raw", StringValue.encoding(copy, 1));
     }
 
     @Test

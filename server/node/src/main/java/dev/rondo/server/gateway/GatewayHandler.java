@@ -328,7 +328,10 @@ final class GatewayHandler implements RequestHandler {
         if (!session.isIdle() && spec.is(Flag.WRITE)) {
             session.countPipelinedWrite();
         }
-        if (slot == SEVERAL_SLOTS && route == Route.MULTI_SHARD && !router.mayCrossSlots()) {
+        if (slot == SEVERAL_SLOTS
+                && route == Route.MULTI_SHARD
+                && !router.mayCrossSlots()
+                && spec.maySplit(arguments)) {
             session.client().requested(spec, nowMs);
             split(session, spec, arguments, reply);
         } else if (slot == SEVERAL_SLOTS) {

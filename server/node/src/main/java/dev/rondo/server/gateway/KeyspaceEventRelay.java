@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class KeyspaceEventRelay {
     private static final Logger log = LoggerFactory.getLogger(KeyspaceEventRelay.class);
-    private static final String COMMON_PREFIX = "__key";
+    private static final List<String> PREFIXES = List.of("__key", "__subkey");
     private static final long TICK_MS = 20;
     /** Maximum time for which a client waits for the other nodes. */
     private static final long SUBSCRIBE_TIMEOUT_NS = 2_000_000_000L;
@@ -59,7 +59,9 @@ final class KeyspaceEventRelay {
             literal++;
         }
         String start = text.substring(0, literal);
-        return start.startsWith(COMMON_PREFIX) || literal < text.length() && COMMON_PREFIX.startsWith(start);
+        boolean hasWildcard = literal < text.length();
+        return PREFIXES.stream()
+                .anyMatch(prefix -> start.startsWith(prefix) || hasWildcard && prefix.startsWith(start));
     }
 
     // ---- clients ----

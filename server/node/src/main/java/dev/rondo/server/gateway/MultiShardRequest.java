@@ -1,8 +1,10 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.resp.Ascii;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,6 +12,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * A command on several keys as one command for each slot, and the reply to it from the replies to these. The commands
@@ -25,31 +28,38 @@ record MultiShardRequest(List<Part> parts, ReplyAggregator aggregator) {
      */
     record Part(int slot, byte[][] arguments, List<Integer> keyIndexes) {}
 
-    /** Whether each key has all of its arguments, such as its value in MSET. */
+    /**
+     * Whether each key has all of its arguments, such as its value in MSET. For counted keys, {@link
+     * CommandSpec#maySplit} checks that.
+     */
     static boolean isComplete(CommandSpec spec, byte[][] arguments) {
-        return (arguments.length - 1) % step(spec) == 0;
+        KeySpec keys = spec.keySpecs().get(0);
+        return !keys.isRange() || (arguments.length - 1) % keys.step() == 0;
     }
 
-    private static int step(CommandSpec spec) {
-        return spec.keySpecs().get(0).step();
-    }
-
-    /** Splits a complete request by slot. */
+    /** Splits a complete request by slot. If the keys are counted, each part has its own count, and all options. */
     static MultiShardRequest of(CommandSpec spec, byte[][] arguments) {
-        int step = step(spec);
+        KeySpec keySpec = spec.keySpecs().get(0);
+        int[] positions = Objects.requireNonNull(keySpec.positions(arguments));
         Map<Integer, List<Integer>> keysBySlot = new LinkedHashMap<>();
-        for (int key = 0; 1 + key * step < arguments.length; key++) {
+        for (int key = 0; key < positions.length; key++) {
             keysBySlot
-                    .computeIfAbsent(KeySlot.of(arguments[1 + key * step]), slot -> new ArrayList<>(1))
+                    .computeIfAbsent(KeySlot.of(arguments[positions[key]]), slot -> new ArrayList<>(1))
                     .add(key);
         }
+        int step = keySpec.step();
+        int options = arguments.length - keySpec.first() - positions.length * step;
         List<Part> parts = new ArrayList<>();
         keysBySlot.forEach((slot, keys) -> {
-            byte[][] command = new byte[1 + keys.size() * step][];
+            byte[][] command = new byte[keySpec.first() + keys.size() * step + options][];
             command[0] = arguments[0];
-            for (int i = 0; i < keys.size(); i++) {
-                System.arraycopy(arguments, 1 + keys.get(i) * step, command, 1 + i * step, step);
+            if (!keySpec.isRange()) {
+                command[keySpec.countAt()] = Ascii.decimal(keys.size());
             }
+            for (int i = 0; i < keys.size(); i++) {
+                System.arraycopy(arguments, positions[keys.get(i)], command, keySpec.first() + i * step, step);
+            }
+            System.arraycopy(arguments, arguments.length - options, command, command.length - options, options);
             parts.add(new Part(slot, command, keys));
         });
         return new MultiShardRequest(parts, ReplyAggregator.of(spec));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Broker implements KeyspaceEvents.Channels {
     /** With these patterns, gateways fetch the keyspace events of this node. */
-    public static final List<String> EVENT_PATTERNS = List.of("__keyspace@*", "__keyevent@*");
+    public static final List<String> EVENT_PATTERNS = List.of("__keyspace@*", "__keyevent@*", "__subkey*@*");
 
     private final Topics channels = new Topics();
     private final Topics patterns = new Topics();

@@ -146,7 +146,7 @@ class EffectsTest {
             HINCRBYFLOAT {t}h f 0.5             | HSET {t}h f 1.5
             HINCRBYFLOAT {t}b f 0.5             |
             HDEL {t}h x                         |
-            HDEL {t}h x f                       | HDEL {t}h x f
+            HDEL {t}h x f                       | HDEL {t}h f
             HSET {t}b f 1                       |
             HEXPIRE {t}h 10 FIELDS 2 f x        | HPEXPIREAT {t}h 1700000010000 FIELDS 1 f
             HEXPIRE {t}h 10 XX FIELDS 1 f       |

@@ -26,7 +26,7 @@ class KeyspaceEventsTest {
         node = new PlainNode();
         client = node.connect();
         listener = node.connect();
-        listener.call("PSUBSCRIBE", "__key*__:*");
+        listener.call("PSUBSCRIBE", "__*key*__:*");
     }
 
     @AfterEach
@@ -76,7 +76,8 @@ class KeyspaceEventsTest {
         "KEA, AKE",
         "Ex, xE",
         "txgmEK$, g$xtKEm",
-        "g$lshzxetd, A",
+        "g$lshzxetda, A",
+        "VITSmcoan, anocmSTIV",
         "AgnK, AnK",
         "nmd, dnm",
     })
@@ -89,8 +90,8 @@ class KeyspaceEventsTest {
     void unknownLettersAreRefused() {
         assertEquals(
                 new WireClient.Err("ERR CONFIG SET failed (possibly related to argument 'notify-keyspace-events') -"
-                        + " Invalid event class character. Use 'Ag$lshzxeKEtmdn'."),
-                client.call("CONFIG", "SET", "notify-keyspace-events", "KEa"));
+                        + " Invalid event class character. Use 'Ag$lshzxeKEtmdnocaSTIV'."),
+                client.call("CONFIG", "SET", "notify-keyspace-events", "KEq"));
     }
 
     @Test
@@ -149,12 +150,12 @@ class KeyspaceEventsTest {
     void anExpiredKeyIsToldOnceWhetherSomebodyAsksForItOrNot() {
         choose("Ex");
         client.call("SET", "unasked", "v", "PX", "1");
-        assertEquals(List.of("pmessage", "__key*__:*", "__keyevent@0__:expired", "unasked"), listener.read());
+        assertEquals(List.of("pmessage", "__*key*__:*", "__keyevent@0__:expired", "unasked"), listener.read());
         client.call("SET", "asked", "v", "PX", "1");
         while (client.call("GET", "asked") != null) {
             Thread.onSpinWait();
         }
-        assertEquals(List.of("pmessage", "__key*__:*", "__keyevent@0__:expired", "asked"), listener.read());
+        assertEquals(List.of("pmessage", "__*key*__:*", "__keyevent@0__:expired", "asked"), listener.read());
         assertEquals(List.of(), told());
     }
 
@@ -212,6 +213,33 @@ class KeyspaceEventsTest {
                         "keyevent@1:new l",
                         "keyevent@1:rename_from k",
                         "keyevent@1:rename_to l"),
+                told());
+    }
+
+    @Test
+    void replacingAValueIsToldButChangingItIsNot() {
+        choose("Eoc");
+        client.call("RPUSH", "k", "a");
+        client.call("MSET", "k", "1", "other", "1");
+        client.call("INCR", "k");
+        client.call("RENAME", "k", "other");
+        assertEquals(
+                List.of("keyevent@0:overwritten k", "keyevent@0:type_changed k", "keyevent@0:overwritten other"),
+                told());
+    }
+
+    @Test
+    void subkeyChannelsNameTheChangedFields() {
+        client.call("HSET", "h", "a", "1", "bc", "2");
+        choose("ASTIV");
+        client.call("HDEL", "h", "a", "missing", "bc");
+        assertEquals(
+                List.of(
+                        "subkeyspace@0:h hdel|1:a,2:bc",
+                        "subkeyevent@0:hdel 1:h|1:a,2:bc",
+                        "subkeyspaceitem@0:h\na hdel",
+                        "subkeyspaceitem@0:h\nbc hdel",
+                        "subkeyspaceevent@0:hdel|h 1:a,2:bc"),
                 told());
     }
 }

@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MultiShardRequestTest {
     private static final CommandTable COMMANDS = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
@@ -86,5 +88,19 @@ class MultiShardRequestTest {
         assertEquals(":3\r\n", Ascii.string(split.merge(List.of(Ascii.bytes(":1\r\n"), Ascii.bytes(":2\r\n")))));
         assertEquals(
                 "-OOM no\r\n", Ascii.string(split.merge(List.of(Ascii.bytes(":1\r\n"), Ascii.bytes("-OOM no\r\n")))));
+    }
+
+    @Test
+    void eachPartOfMsetexHasItsOwnCountAndTheExpiry() {
+        assertEquals(
+                List.of("MSETEX 2 {a}1 x {a}2 z EX 9", "MSETEX 1 b y EX 9"),
+                commands(split(words("MSETEX 3 {a}1 x b y {a}2 z EX 9"))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b nx, true", "b 2 KEEPTTL, true", "b 2 PX 5, true", "b 2 NX, false", "b 2 XX EX 5, false", "b, false"})
+    void msetexWithAConditionIsNeverSplit(String end, boolean maySplit) {
+        byte[][] request = words("MSETEX 2 a 1 " + end);
+        assertEquals(maySplit, COMMANDS.named(request).maySplit(request));
     }
 }

@@ -95,7 +95,7 @@ class EntryTest {
 
     private void assertHas(Object expected, Entry entry) {
         assertArrayEquals(DumpPayload.of(expected), DumpPayload.of(entry.value()));
-        assertEquals(DataType.encoding(expected), DataType.encoding(entry.value()));
+        assertEquals(DataType.encoding(expected, 0), DataType.encoding(entry.value(), 0));
         assertEquals(DataType.of(expected), entry.type());
         assertEquals(Footprint.of(entry), slot.bytes());
     }

@@ -48,6 +48,7 @@ final class CrossSlotCommands {
                     add(database, "SET", command.argument(i), command.argument(i + 1));
                 }
             }
+            case "MSETEX" -> setEach(command, 2 + 2 * keys.length);
             case "SMOVE" -> {
                 add(database, "SREM", keys[0], command.argument(3));
                 add(database, "SADD", keys[1], command.argument(3));
@@ -65,6 +66,15 @@ final class CrossSlotCommands {
 
     private void add(int database, String name, byte[]... rest) {
         target.add(SourceCommand.of(database, name, rest));
+    }
+
+    private void setEach(SourceCommand mSetEx, int optionsAt) {
+        List<byte[]> arguments = List.of(mSetEx.arguments());
+        for (int i = 2; i < optionsAt; i += 2) {
+            List<byte[]> rest = new ArrayList<>(arguments.subList(i, i + 2));
+            rest.addAll(arguments.subList(optionsAt, arguments.size()));
+            add(mSetEx.database(), "SET", rest.toArray(byte[][]::new));
+        }
     }
 
     private void move(int database, byte[][] keys, boolean fromLeft, boolean toLeft) throws UnfollowableException {

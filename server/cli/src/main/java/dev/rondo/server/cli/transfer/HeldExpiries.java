@@ -4,12 +4,14 @@ import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
@@ -55,6 +57,7 @@ final class HeldExpiries {
             case "SETEX" -> set(command, 3, nowMs + 1000 * number(command, 2));
             case "PSETEX" -> set(command, 3, nowMs + number(command, 2));
             case "SET" -> holdSet(command, nowMs);
+            case "MSETEX" -> holdMSetEx(command);
             case "RESTORE", "RESTORE-ASKING" -> holdRestore(command, nowMs);
             default -> command;
         };
@@ -70,6 +73,24 @@ final class HeldExpiries {
             i += option.startsWith("IF") ? 1 : 0; // the value of IFEQ is no option
         }
         return command;
+    }
+
+    /** The source has already turned a duration into a time. */
+    private static SourceCommand holdMSetEx(SourceCommand command) {
+        int end = 2 + 2 * (int) number(command, 1);
+        List<byte[]> expiry = List.of();
+        for (int i = end; i < command.arguments().length; i++) {
+            switch (command.word(i)) {
+                case "KEEPTTL" -> expiry = List.of(command.argument(i));
+                case "EXAT" -> expiry = List.of(PXAT, Ascii.decimal(hold(1000 * number(command, ++i))));
+                case "PXAT" -> expiry = List.of(PXAT, Ascii.decimal(hold(number(command, ++i))));
+                default -> {}
+            }
+        }
+        return new SourceCommand(
+                command.database(),
+                Stream.concat(Arrays.stream(command.arguments(), 0, end), expiry.stream())
+                        .toArray(byte[][]::new));
     }
 
     private static SourceCommand holdRestore(SourceCommand command, long nowMs) {

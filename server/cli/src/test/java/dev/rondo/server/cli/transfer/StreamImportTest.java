@@ -12,6 +12,7 @@ import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -40,6 +41,7 @@ class StreamImportTest {
                     StreamImport stream = new StreamImport(target, target, copier, COMMANDS);
                     RedisClient client = target.server(0)) {
                 stream.apply(0, commands("SET renewed 41 PXAT 1", "SET over 1 EXAT 1", "SETEX relative 1000 v"));
+                stream.apply(0, commands("MSETEX 2 a 1 b 2 NX PXAT 1", "PERSIST b"));
                 stream.flush();
                 stream.apply(0, commands("INCR renewed", "PEXPIREAT renewed 9000000000000 GT"));
                 stream.flush();
@@ -47,6 +49,7 @@ class StreamImportTest {
 
                 assertEquals("42", client.get("renewed"));
                 assertEquals(9_000_000_000_000L, client.pexpireTime("renewed"));
+                assertEquals(Arrays.asList(null, "2"), client.mget("a", "b"));
                 assertFalse(client.exists("over"));
                 assertEquals(1000, (double) client.ttl("relative"), 500);
                 assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("FLUSHALL")));

@@ -11,12 +11,12 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.SharedState;
-import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.scripting.FunctionLibrary;
 import dev.rondo.server.scripting.LibraryAnnouncement;
@@ -38,6 +38,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,8 +54,10 @@ public final class ClusterState implements SharedState, AutoCloseable {
     /** The longest wait for a change that never fails. A client that misses a script gets NOSCRIPT and sends it. */
     private static final long BRIEF_WAIT_MS = 1000;
 
-    private static final String POLICY_TOO_NEW =
-            "maxmemory-policy can't be allkeys-s3fifo in this cluster until 'rondo admin upgrade finish'";
+    /** Finds the values of settings that nodes before cluster version 3 can't parse. */
+    private static final Map<Directive<String>, Pattern> NEWER_VALUES = Map.of(
+            Config.MAX_MEMORY_POLICY, Pattern.compile("(?i)s3fifo"),
+            Config.NOTIFY_KEYSPACE_EVENTS, Pattern.compile("[aocSTIV]"));
 
     private final ClusterService cluster;
     private final Config config;
@@ -143,8 +148,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     /** Waits for the state of the other members. Then adds what this node's configuration changes. */
     public void catchUp() throws StartException, IOException, InterruptedException {
-        if (isTooNew(config.get(Config.MAX_MEMORY_POLICY))) {
-            throw new StartException(POLICY_TOO_NEW);
+        String refusal = refusalOfNewerValue(config::get);
+        if (refusal != null) {
+            throw new StartException(refusal);
         }
         thread.catchUp();
         synchronized (store) {
@@ -156,11 +162,18 @@ public final class ClusterState implements SharedState, AutoCloseable {
         }
     }
 
-    /** Whether the cluster may have nodes of a release that can't parse this eviction policy. */
-    private boolean isTooNew(String policy) {
-        return policy.equalsIgnoreCase(EvictionPolicy.ALLKEYS_S3FIFO.redisName())
-                && config.form() == Form.SHARDED
-                && !cluster.version().allows(ClusterVersion.V3);
+    /** The error if the cluster may have nodes that can't parse one of these settings; otherwise null. */
+    private @Nullable String refusalOfNewerValue(Function<Directive<String>, String> values) {
+        for (Map.Entry<Directive<String>, Pattern> each : NEWER_VALUES.entrySet()) {
+            String value = values.apply(each.getKey());
+            if (each.getValue().matcher(value).find()
+                    && config.form() == Form.SHARDED
+                    && !cluster.version().allows(ClusterVersion.V3)) {
+                return each.getKey().name() + " can't be " + value
+                        + " in this cluster until 'rondo admin upgrade finish'";
+            }
+        }
+        return null;
     }
 
     private void merge(StateDocument other, boolean isLate) {
@@ -205,8 +218,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkSettings(Map<String, String> texts) {
-        if (isTooNew(texts.getOrDefault(Config.MAX_MEMORY_POLICY.name(), ""))) {
-            throw new CommandException("ERR " + POLICY_TOO_NEW);
+        String refusal = refusalOfNewerValue(directive -> texts.getOrDefault(directive.name(), ""));
+        if (refusal != null) {
+            throw new CommandException("ERR " + refusal);
         }
         Map<String, Integer> sizes = new HashMap<>();
         texts.forEach((name, text) -> {

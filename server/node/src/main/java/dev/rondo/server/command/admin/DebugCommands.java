@@ -241,7 +241,7 @@ public final class DebugCommands {
                 Locale.ROOT,
                 "Value at:0x%x refcount:1 encoding:%s serializedlength:%d lru:%d lru_seconds_idle:%d",
                 entry.version(),
-                DataType.encoding(entry.value()),
+                DataType.encoding(entry.value(), entry.name().length),
                 form.size(),
                 entry.useMark() & LRU_MASK,
                 LruLfuClock.idleSeconds(entry.useMark(), call.nowMs()));

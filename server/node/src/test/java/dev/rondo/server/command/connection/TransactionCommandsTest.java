@@ -156,7 +156,7 @@ class TransactionCommandsTest {
 
     @Test
     void aKeyThatHadExpiredBeforeTheWatchDoesNotStopIt() {
-        client.call("SET", "k", "v", "PXAT", "1");
+        client.call("MSETEX", "1", "k", "v", "PXAT", "1");
         client.call("WATCH", "k");
         assertNull(other.call("GET", "k"));
         assertEquals(List.of("PONG"), execAfter("PING"));

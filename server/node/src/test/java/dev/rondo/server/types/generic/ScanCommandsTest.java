@@ -129,7 +129,7 @@ class ScanCommandsTest {
     void expiredKeysAreNotListedAndGoByThemselves() {
         client.call("SET", "lasting", "v");
         for (int i = 0; i < 200; i++) {
-            client.call("SET", "gone" + i, "v", "PXAT", "1");
+            client.call("MSETEX", "1", "gone" + i, "v", "PXAT", "1");
         }
         assertEquals(List.of("lasting"), client.call("KEYS", "*"));
         assertEquals(List.of("lasting"), scan(() -> {}));
@@ -144,8 +144,8 @@ class ScanCommandsTest {
     @Test
     void aScanRemovesTheExpiredKeysThatItMeets() {
         client.call("DEBUG", "SET-ACTIVE-EXPIRE", "0");
-        client.call("SET", "gone", "v", "PXAT", "1");
-        client.call("SET", "other", "v", "PXAT", "1");
+        client.call("MSETEX", "1", "gone", "v", "PXAT", "1");
+        client.call("MSETEX", "1", "other", "v", "PXAT", "1");
         assertEquals(List.of(), scan(() -> {}, "MATCH", "gone"));
         assertEquals(1L, client.call("DBSIZE"));
         assertEquals(List.of(), scan(() -> {}, "TYPE", "list"));

@@ -36,7 +36,7 @@ class GeoCommandsTest {
     void placesAreScoresOf52Bits() {
         assertEquals("3479099956230698", call("ZSCORE Sicily Palermo"));
         assertEquals(
-                Arrays.asList(List.of("13.36138933897018433", "38.11555639549629859"), null),
+                Arrays.asList(List.of("13.361389338970184", "38.1155563954963"), null),
                 call("GEOPOS Sicily Palermo nowhere"));
         assertEquals(Arrays.asList("sqc8b49rny0", null), call("GEOHASH Sicily Palermo nowhere"));
     }
@@ -53,7 +53,7 @@ class GeoCommandsTest {
     @Test
     void searches() {
         String around = "GEOSEARCH Sicily FROMLONLAT 15 37 BYBOX 400 400 km DESC WITHCOORD WITHDIST WITHHASH COUNT 1";
-        List<?> coordinates = List.of("13.36138933897018433", "38.11555639549629859");
+        List<?> coordinates = List.of("13.361389338970184", "38.1155563954963");
         assertEquals(List.of(List.of("Palermo", "190.4424", 3479099956230698L, coordinates)), call(around));
         assertEquals(List.of("Catania"), call("GEORADIUSBYMEMBER_RO Sicily Catania 100 km"));
         assertEquals(1L, call("GEOSEARCHSTORE near Sicily FROMMEMBER Catania BYRADIUS 1 m STOREDIST"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Fields that expire, which the redis-server that Rondo is compared with does not know. */
+/** Fields that expire. */
 class HashExpiryCommandsTest {
     private PlainNode node;
     private WireClient client;
@@ -96,17 +96,17 @@ class HashExpiryCommandsTest {
             delimiter = '|',
             textBlock =
                     """
-            HEXPIRE h 10 FIELDS 2 a       | ERR The `numfields` parameter must match the number of arguments
+            HEXPIRE h 10 FIELDS 2 a       | ERR wrong number of arguments
             HEXPIRE h 10 FIELDS 0 a       | ERR Parameter `numFields` should be greater than 0
             HEXPIRE h 10 FIELDS x a       | ERR Parameter `numFields` should be greater than 0
-            HEXPIRE h 10 junk 1 a         | ERR Mandatory argument FIELDS is missing or not at the right position
-            HEXPIRE h 10 NX XX FIELDS 1 a | ERR Mandatory argument FIELDS is missing or not at the right position
+            HEXPIRE h 10 junk 1 a         | ERR unknown argument: junk
+            HEXPIRE h 10 NX XX FIELDS 1 a | ERR Multiple condition flags specified
             HEXPIRE h -1 FIELDS 1 a       | ERR invalid expire time, must be >= 0
             HEXPIRE h x FIELDS 1 a        | ERR value is not an integer or out of range
             HEXPIRE h 99999999999 FIELDS 1 a | ERR invalid expire time in 'hexpire' command
             HPEXPIREAT h 9223372036854775807 FIELDS 1 a | ERR invalid expire time in 'hpexpireat' command
             HEXPIRE h 10 FIELDS 1         | ERR wrong number of arguments for 'hexpire' command
-            HEXPIRE h 10 NX FIELDS 1      | ERR The `numfields` parameter must match the number of arguments
+            HEXPIRE h 10 NX FIELDS 1      | ERR FIELDS requires at least numfields and one field argument
             HEXPIRE s 10 FIELDS 1 a       | WRONGTYPE Operation against a key holding the wrong kind of value
             HTTL h FIELDS 0 a             | ERR Number of fields must be a positive integer
             HTTL h junk 1 a               | ERR Mandatory argument FIELDS is missing or not at the right position

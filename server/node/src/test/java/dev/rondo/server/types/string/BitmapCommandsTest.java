@@ -66,10 +66,10 @@ class BitmapCommandsTest {
         assertEquals(6L, call("BITCOUNT k 1 1"));
         assertEquals(17L, call("BITCOUNT k 5 30 BIT"));
         assertEquals(4L, call("BITCOUNT k -7 -1 BIT"));
-        assertEquals(0L, call("BITCOUNT k -1 -2 junk"));
+        assertEquals(0L, call("BITCOUNT k -1 -2"));
         assertEquals(new Err("ERR syntax error"), call("BITCOUNT k 0 1 junk"));
-        assertEquals(new Err("ERR syntax error"), call("BITCOUNT k 0"));
-        assertEquals(0L, call("BITCOUNT nokey 0 x junk"));
+        assertEquals(call("BITCOUNT k 1 -1"), call("BITCOUNT k 1"));
+        assertEquals(new Err("ERR value is not an integer or out of range"), call("BITCOUNT nokey 0 x junk"));
     }
 
     @Test
@@ -80,7 +80,8 @@ class BitmapCommandsTest {
         assertEquals(-1L, call("BITPOS k 0 0 -1"));
         assertEquals(-1L, call("BITPOS k 0 2"));
         assertEquals(9L, call("BITPOS k 1 9 15 BIT"));
-        assertEquals(0L, call("BITPOS nokey 0 x"));
+        assertEquals(new Err("ERR value is not an integer or out of range"), call("BITPOS nokey 0 x"));
+        assertEquals(0L, call("BITPOS nokey 0"));
         assertEquals(-1L, call("BITPOS nokey 1"));
         assertEquals(new Err("ERR The bit argument must be 1 or 0."), call("BITPOS k 2"));
         client.call("SET", "empty", "");

@@ -23,7 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  * exceptions:
  *
  * <ul>
- *   <li>redis-server accepts NX and XX after a condition, against its documentation. valkey-server does not.
  *   <li>redis-server sends two replies if a digest has the wrong length and GET is given.
  * </ul>
  */
@@ -117,8 +116,6 @@ class ComparisonCommandsTest {
             textBlock =
                     """
             SET {t}k new IFEQ             | ERR syntax error
-            SET {t}k new IFEQ old NX      | ERR syntax error
-            SET {t}k new IFEQ old XX      | ERR syntax error
             SET {t}k new NX IFNE old      | ERR syntax error
             SET {t}k new XX IFDEQ old     | ERR syntax error
             SET {t}k new IFEQ old IFNE a  | ERR syntax error

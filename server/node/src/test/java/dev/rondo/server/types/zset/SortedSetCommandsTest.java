@@ -149,7 +149,7 @@ class SortedSetCommandsTest {
         }
         assertEquals(List.of("0", List.of("b", "2")), call("ZSCAN z 0 MATCH b COUNT 1"));
         assertEquals(List.of("0", List.of()), call("ZSCAN nokey 0 nonsense"));
-        assertEquals(call("ZSCAN z 0"), client.call("ZSCAN", "z", "\0 and more"));
+        assertEquals(call("ZSCAN z 0"), client.call("ZSCAN", "z", "0\0 and more"));
         assertEquals(new Err("ERR invalid cursor"), client.call("ZSCAN", "z", " \0"));
     }
 

@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
+import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
@@ -114,8 +115,10 @@ final class DumpCommands {
             payload = forOlderNodes(call, value, payload.length);
         }
         long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.agreedNowMs();
+        DataType<?> former = call.typeOf(call.slotOf(key), key);
         boolean deleted = options.replace && call.remove(call.slotOf(key), key);
         if (ttl != 0 && call.isPast(expireAtMs)) {
+            call.stats().expired++;
             if (deleted) {
                 call.event(EventClass.GENERIC, "del", key);
                 call.propagate(KeyExpiry.DEL, key);
@@ -124,6 +127,7 @@ final class DumpCommands {
             Entry entry = call.put(call.slotOf(key), key, value, ttl == 0 ? Entry.NO_EXPIRY : expireAtMs);
             mark(call, entry, options);
             call.event(EventClass.GENERIC, "restore", key);
+            call.overwritten(call.slotOf(key), entry, former);
             call.propagate(RESTORE, key, Ascii.decimal(expireAtMs), payload, REPLACE, ABSTTL);
         }
         call.reply().ok();

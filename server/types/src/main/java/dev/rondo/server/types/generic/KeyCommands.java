@@ -155,12 +155,15 @@ final class KeyCommands {
         }
         if (!same) {
             Slot target = call.slotOf(to);
+            DataType<?> former = call.typeOf(target, to);
             Object value = valueToMove(source);
             call.remove(target, to);
             call.remove(call.slotOf(from), from);
-            call.put(target, to, value, source.expireAtMs()).useMark(source.useMark());
+            Entry renamed = call.put(target, to, value, source.expireAtMs());
+            renamed.useMark(source.useMark());
             call.event(EventClass.GENERIC, "rename_from", from);
             call.event(EventClass.GENERIC, "rename_to", to);
+            call.overwritten(target, renamed, former);
         }
         if (onlyIfAbsent) {
             call.reply().integer(1);
@@ -201,11 +204,14 @@ final class KeyCommands {
         }
         call.requireRoom(Footprint.of(source));
         Slot target = slotIn(call, database, to);
-        Entry copy = call.inDatabase(database, () -> {
+        call.inDatabase(database, () -> {
+            DataType<?> former = call.typeOf(target, to);
             call.remove(target, to);
-            return call.put(target, to, DataType.copy(source.value()), source.expireAtMs());
+            Entry copy = call.put(target, to, DataType.copy(source.value()), source.expireAtMs());
+            call.event(EventClass.GENERIC, "copy_to", target, copy);
+            call.overwritten(target, copy, former);
+            return copy;
         });
-        call.event(EventClass.GENERIC, "copy_to", target, copy);
         call.propagate(call.slotOf(from), call.arguments());
         call.reply().integer(1);
     }

@@ -15,15 +15,9 @@ import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
-import java.util.function.ToLongFunction;
 
 /** OBJECT: information about the representation and the use of a value. */
 final class ObjectCommands {
-    /**
-     * Redis shares the non-negative integers below this limit among keys, and reports a fixed reference count for them.
-     */
-    private static final long SHARED_INTEGERS = 10_000;
-
     private static final String AFTER_A_SWITCH = " Please note that when switching between policies at runtime LRU and"
             + " LFU data will take some time to adjust.";
 
@@ -73,7 +67,7 @@ final class ObjectCommands {
                                 .acl(Category.KEYSPACE)
                                 .keys(2, 2, 1, "RO")
                                 .tips("nondeterministic_output")
-                                .runs(call -> reply(call, ObjectCommands::references)),
+                                .runs(ObjectCommands::references),
                         subcommand("object", "help", 2)
                                 .flags(Flag.LOADING, Flag.STALE)
                                 .acl(Category.KEYSPACE)
@@ -87,7 +81,7 @@ final class ObjectCommands {
         if (entry == null) {
             call.reply().nullBulk();
         } else {
-            call.reply().bulk(DataType.encoding(entry.value()));
+            call.reply().bulk(DataType.encoding(entry.value(), entry.name().length));
         }
     }
 
@@ -118,18 +112,13 @@ final class ObjectCommands {
         call.reply().integer(LruLfuClock.idleSeconds(entry.useMark(), call.nowMs()));
     }
 
-    private static void reply(Call call, ToLongFunction<Entry> number) {
-        Entry entry = call.inspect(call.argument(2));
-        if (entry == null) {
+    /** Keys share no values. */
+    private static void references(Call call) {
+        if (call.inspect(call.argument(2)) == null) {
             call.reply().nullBulk();
         } else {
-            call.reply().integer(number.applyAsLong(entry));
+            call.reply().integer(1);
         }
-    }
-
-    private static long references(Entry entry) {
-        boolean shared = entry.value() instanceof Long number && number >= 0 && number < SHARED_INTEGERS;
-        return shared ? Integer.MAX_VALUE : 1;
     }
 
     private static void help(Call call) {

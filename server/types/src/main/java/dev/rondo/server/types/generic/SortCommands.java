@@ -156,7 +156,7 @@ final class SortCommands {
         if (weight != null && options.by() != null) {
             call.requireWorkingRoom(weight.length);
         }
-        double number = options.alpha() || weight == null ? 0 : ScoreText.parseWeight(weight);
+        double number = options.alpha() || weight == null ? 0 : ScoreText.parse(weight);
         return new Weighted(element, number, weight);
     }
 

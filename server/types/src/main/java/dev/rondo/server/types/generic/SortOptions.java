@@ -3,6 +3,7 @@ package dev.rondo.server.types.generic;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.keyspace.KeySlot;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -54,10 +55,13 @@ record SortOptions(
             } else if (Arguments.is(option, "by") && following >= 1) {
                 by = new SortPattern(call.argument(++i));
                 unsorted |= !by.namesKeys();
-                refuseUnnamedKeys(call, "BY", by.namesKeys());
+                if (by.namesKeys()) {
+                    checkUnnamedKeys(call, "BY", by);
+                }
             } else if (Arguments.is(option, "get") && following >= 1) {
-                gets.add(new SortPattern(call.argument(++i)));
-                refuseUnnamedKeys(call, "GET", true);
+                SortPattern get = new SortPattern(call.argument(++i));
+                checkUnnamedKeys(call, "GET", get);
+                gets.add(get);
             } else {
                 throw CommandException.syntax();
             }
@@ -65,16 +69,14 @@ record SortOptions(
         return new SortOptions(descending, alpha, unsorted, by, gets, offset, count, target);
     }
 
-    /**
-     * Rejects a pattern that names further keys, if this node belongs to a cluster or if the client may not read all
-     * keys. Such keys could be in other slots, or forbidden for the client.
-     */
-    private static void refuseUnnamedKeys(Call call, String option, boolean mayNameKeys) {
-        if (!mayNameKeys) {
-            return;
+    /** Rejects a pattern if the command could miss some of its keys, or if they could be forbidden for the client. */
+    private static void checkUnnamedKeys(Call call, String option, SortPattern pattern) {
+        if (call.isCluster() && !pattern.staysIn(KeySlot.of(call.argument(1)))) {
+            throw new CommandException("ERR " + option + " option of SORT denied in Cluster mode when keys formed by"
+                    + " the pattern may be in different slots.");
         }
-        if (call.isCluster()) {
-            throw new CommandException("ERR " + option + " option of SORT denied in Cluster mode.");
+        if (pattern.namesKeys() && call.isOnCopies()) {
+            throw new CommandException("ERR " + option + " option of SORT denied in a request with several slots.");
         }
         if (!call.mayReadAnyKey()) {
             throw new CommandException("ERR " + option + " option of SORT denied due to insufficient ACL permissions.");

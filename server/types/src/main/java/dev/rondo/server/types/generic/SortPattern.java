@@ -5,6 +5,7 @@ import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.types.hash.HashValue;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +59,11 @@ final class SortPattern {
     /** Whether the pattern names another key for every element. */
     boolean namesKeys() {
         return star != NONE;
+    }
+
+    /** Whether the pattern names no key outside this slot, whatever the elements are. */
+    boolean staysIn(int slot) {
+        return element || KeySlot.ofPattern(pattern) == slot;
     }
 
     /** The number of bytes of the pattern that {@link #find} copies. */

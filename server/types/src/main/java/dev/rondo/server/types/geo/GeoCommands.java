@@ -8,7 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.encoding.LongDouble;
+import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.types.zset.SortedSetCommands;
@@ -94,13 +94,8 @@ final class GeoCommands {
 
     static void position(ReplyWriter reply, GeoPoint place) {
         reply.array(2);
-        reply.doubleText(coordinate(place.longitude()));
-        reply.doubleText(coordinate(place.latitude()));
-    }
-
-    /** Formats a number like C's "%.17Lf", without trailing zeros. */
-    private static String coordinate(double degrees) {
-        return LongDouble.ofDouble(degrees).toString();
+        reply.doubleText(ScoreText.text(place.longitude()));
+        reply.doubleText(ScoreText.text(place.latitude()));
     }
 
     // ---- commands ----

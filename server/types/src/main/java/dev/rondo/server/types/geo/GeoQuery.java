@@ -6,6 +6,8 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.zset.SortedSetValue;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The arguments of GEOSEARCH, GEORADIUS and their variants. */
@@ -25,6 +27,9 @@ final class GeoQuery {
         DESCENDING
     }
 
+    /** Maximum of the vertices of a polygon times the members near it. */
+    private static final long MAX_COMPARISONS = 1L << 30;
+
     private final Call call;
     private final Form form;
     private final boolean mayStore;
@@ -37,8 +42,9 @@ final class GeoQuery {
     private boolean box;
     private double width;
     private double height;
-    private double metersPerUnit = 1;
+    private @Nullable GeoPolygon polygon;
 
+    double metersPerUnit = 1;
     boolean withDistance;
     boolean withHash;
     boolean withCoordinates;
@@ -75,10 +81,15 @@ final class GeoQuery {
 
     /** The area to search. Valid only if the set exists. */
     GeoShape shape() {
+        if (polygon != null) {
+            return polygon;
+        }
         if (center == null) {
             throw new IllegalStateException("no center");
         }
-        return box ? GeoShape.box(center, width, height, metersPerUnit) : GeoShape.circle(center, width, metersPerUnit);
+        return box
+                ? new GeoShape.Box(center, width, height, metersPerUnit)
+                : new GeoShape.Circle(center, width * metersPerUnit);
     }
 
     /** Parses the arguments before the options. Returns the index of the first option. */
@@ -128,6 +139,19 @@ final class GeoQuery {
             throw new CommandException("ERR height or width cannot be negative");
         }
         metersPerUnit = GeoCommands.metersPerUnit(call.argument(at + 2));
+    }
+
+    private GeoPolygon polygon(int countAt) {
+        long size = Arguments.toLong(
+                call.argument(countAt), Integer.MIN_VALUE, Integer.MAX_VALUE, "ERR invalid number of vertices");
+        if (size < 3 || countAt + 2 * size >= call.count()) {
+            throw new CommandException("ERR GEOSEARCH BYPOLYGON must have at least 3 vertices");
+        }
+        List<GeoPoint> vertices = new ArrayList<>();
+        for (int at = countAt + 1; vertices.size() < size; at += 2) {
+            vertices.add(GeoCommands.place(call.argument(at), call.argument(at + 1)));
+        }
+        return GeoPolygon.of(vertices);
     }
 
     private static double distance(byte[] text, String error) {
@@ -183,6 +207,17 @@ final class GeoQuery {
     }
 
     private int optionOfSearch(byte[] word, int at, int more) {
+        if (form == Form.SEARCH_STORE && Arguments.is(word, "storedist")) {
+            storeDistance = true;
+            return at + 1;
+        }
+        if (Arguments.is(word, "bypolygon") && more >= 2 && !(centerOnMember || centerOnPlace || circle || box)) {
+            polygon = polygon(at + 1);
+            return at + 2 + 2 * polygon.vertices().size();
+        }
+        if (polygon != null) {
+            throw CommandException.syntax();
+        }
         if (Arguments.is(word, "frommember") && more >= 1 && !centerOnPlace) {
             if (set != null) {
                 centerOn(call.argument(at + 1));
@@ -205,10 +240,6 @@ final class GeoQuery {
             box = true;
             return at + 4;
         }
-        if (form == Form.SEARCH_STORE && Arguments.is(word, "storedist")) {
-            storeDistance = true;
-            return at + 1;
-        }
         throw CommandException.syntax();
     }
 
@@ -217,14 +248,20 @@ final class GeoQuery {
             throw new CommandException("ERR " + (isSearch() ? "GEOSEARCHSTORE" : "STORE option in GEORADIUS")
                     + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
         }
-        if (isSearch() && !centerOnMember && !centerOnPlace) {
+        if (isSearch() && polygon == null && !centerOnMember && !centerOnPlace) {
             throw exactlyOne("FROMMEMBER or FROMLONLAT");
         }
-        if (isSearch() && !circle && !box) {
+        if (isSearch() && polygon == null && !circle && !box) {
             throw exactlyOne("BYRADIUS and BYBOX");
         }
         if (any && count == 0) {
             throw new CommandException("ERR the ANY argument requires COUNT argument");
+        }
+        if (polygon != null && target != null) {
+            call.requireUpgradedCluster();
+        }
+        if (polygon != null && set != null && !call.mustObey() && polygon.comparisons(set) > MAX_COMPARISONS) {
+            throw new CommandException("ERR too much work: the polygon has too many vertices for so many members");
         }
     }
 

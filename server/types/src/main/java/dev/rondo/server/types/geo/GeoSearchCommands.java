@@ -78,7 +78,7 @@ final class GeoSearchCommands {
         SortedSetValue set = SortedSetCommands.read(call, keyAt);
         GeoQuery query = GeoQuery.parse(call, form, mayStore, set);
         List<Found> found = set == null ? List.of() : find(call, set, query);
-        double metersPerUnit = set == null ? 1 : query.shape().metersPerUnit();
+        double metersPerUnit = query.metersPerUnit;
         if (query.target != null) {
             String event = form == GeoQuery.Form.SEARCH_STORE ? "geosearchstore" : "georadiusstore";
             store(call, query.target, found, query.storeDistance ? metersPerUnit : 0, event);

@@ -4,14 +4,12 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Removes expired fields on a primary. Replicas get an HDEL, because they do not expire fields themselves. */
 final class ExpiredFields {
-    private static final byte[] HDEL = Ascii.bytes("HDEL");
-
     /** Maximum number of fields that are removed from a hash at once. */
     private static final int MAX_FIELDS = 256;
 
@@ -26,33 +24,28 @@ final class ExpiredFields {
      * Removes the expired ones among the fields that a command is about to change. They can still exist, because only a
      * limited number of fields is removed from a hash at once.
      *
-     * @param from the index of the first field among the arguments
-     * @param to the end of the arguments with fields, exclusive
-     * @param step the distance between two fields
-     * @return whether the key still exists
+     * @return the entry; null if the key does not exist, or no longer
      */
-    static boolean removeNamed(Call call, Entry entry, int from, int to, int step) {
-        if (call.mustObey() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
-            return true;
+    static @Nullable Entry removeNamed(Call call, @Nullable Entry entry, List<byte[]> fields) {
+        if (entry == null || call.mustObey() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
+            return entry;
         }
         call.slotOf(entry).changing(entry);
         HashValue hash = (HashValue) entry.value();
         List<byte[]> expired = new ArrayList<>();
-        for (int i = from; i < to; i += step) {
-            byte[] field = call.argument(i);
+        for (byte[] field : fields) {
             if (hash.isExpired(field, call.expiryTimeMs()) && hash.remove(field)) {
                 expired.add(field);
             }
         }
         report(call, call.slotOf(entry), entry, expired);
-        return !hash.isEmpty();
+        return hash.isEmpty() ? null : entry;
     }
 
     private static void report(Call call, Slot home, Entry entry, List<byte[]> fields) {
         if (!fields.isEmpty()) {
-            List<byte[]> effect = new ArrayList<>(List.of(HDEL, entry.name()));
-            effect.addAll(fields);
-            call.maintenance().removedParts(home, entry, EventClass.HASH, "hexpired", effect.toArray(new byte[0][]));
+            byte[][] effect = FieldChanges.deletion(entry.name(), fields);
+            call.maintenance().removedParts(home, entry, EventClass.HASH, "hexpired", fields, effect);
         }
     }
 }

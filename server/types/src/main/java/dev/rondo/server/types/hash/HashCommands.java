@@ -19,12 +19,12 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on the fields of hashes and their values. */
 final class HashCommands {
-    private static final byte[] HSET = Ascii.bytes("HSET");
     private static final byte[] ZERO = Ascii.bytes("0");
 
     private HashCommands() {}
@@ -83,16 +83,14 @@ final class HashCommands {
         return call.read(call.argument(1), HashValue.class);
     }
 
-    /** Finds the entry of the command's key, and removes its expired fields among the arguments {@code [2..to)}. */
-    private static @Nullable Entry write(Call call, int to, int step) {
-        Entry entry = call.write(call.argument(1), HashValue.class);
-        return entry == null || !ExpiredFields.removeNamed(call, entry, 2, to, step) ? null : entry;
+    /** Finds the entry of the command's key, and removes the expired ones among these fields. */
+    static @Nullable Entry find(Call call, List<byte[]> fields) {
+        return ExpiredFields.removeNamed(call, call.write(call.argument(1), HashValue.class), fields);
     }
 
-    /** Like {@link #write}, but adds a new hash if there is none. */
-    private static Entry writeOrAdd(Call call, int to, int step) {
-        Entry entry = write(call, to, step);
-        return entry == null ? call.writeOrAdd(call.argument(1), HashValue.class, HashValue::new) : entry;
+    /** Returns the result of {@link #find}, or adds a new hash if there is none. */
+    static Entry orNew(Call call, @Nullable Entry found) {
+        return found == null ? call.writeOrAdd(call.argument(1), HashValue.class, HashValue::new) : found;
     }
 
     // ---- writing ----
@@ -101,16 +99,17 @@ final class HashCommands {
         if (call.count() % 2 != 0) {
             throw CommandException.wrongArity(call.spec().fullName());
         }
-        Entry entry = writeOrAdd(call, call.count(), 2);
+        NamedFields fields = new NamedFields(call, 2, call.count() / 2 - 1, 2);
+        Entry entry = orNew(call, find(call, fields));
         HashValue hash = (HashValue) entry.value();
-        hash.expect(call.count() / 2 - 1, call.limits());
+        hash.expect(fields.size(), call.limits());
         int added = 0;
         for (int i = 2; i < call.count(); i += 2) {
             if (hash.put(call.argument(i), call.argument(i + 1), call.limits())) {
                 added++;
             }
         }
-        call.changed(entry, EventClass.HASH, "hset");
+        call.changedOrEmptied(entry, EventClass.HASH, "hset", fields);
         if (answersOk) {
             call.reply().ok();
         } else {
@@ -119,7 +118,7 @@ final class HashCommands {
     }
 
     private static void setNx(Call call) {
-        Entry present = write(call, 3, 1);
+        Entry present = find(call, List.of(call.argument(2)));
         if (present != null && ((HashValue) present.value()).contains(call.argument(2))) {
             call.reply().integer(0);
             return;
@@ -128,17 +127,18 @@ final class HashCommands {
         call.reply().integer(1);
     }
 
-    /** Sets the value of the command's field. Keeps the expiry of the field and returns it. */
-    private static long change(Call call, byte[] value, String event) {
-        Entry entry = writeOrAdd(call, 3, 1);
+    /** Sets the value of the command's field. Keeps the expiry of the field. Returns the hash. */
+    private static HashValue change(Call call, byte[] value, String event) {
+        List<byte[]> field = List.of(call.argument(2));
+        Entry entry = orNew(call, find(call, field));
         HashValue hash = (HashValue) entry.value();
         hash.change(call.argument(2), value, call.limits());
-        call.changed(entry, EventClass.HASH, event);
-        return hash.expiryOf(call.argument(2));
+        call.changedOrEmptied(entry, EventClass.HASH, event, field);
+        return hash;
     }
 
     private static byte @Nullable [] present(Call call) {
-        Entry entry = write(call, 3, 1);
+        Entry entry = find(call, List.of(call.argument(2)));
         return entry == null ? null : ((HashValue) entry.value()).get(call.argument(2));
     }
 
@@ -164,29 +164,32 @@ final class HashCommands {
         }
         byte[] text = present(call);
         byte[] result = increment.addTo(text == null ? ZERO : text, "ERR hash value is not a float");
-        long expireAtMs = change(call, result, "hincrbyfloat");
-        call.propagate(HSET, call.argument(1), call.argument(2), result);
-        if (expireAtMs != HashValue.NO_EXPIRY) {
-            HashExpiryCommands.propagate(call, expireAtMs, List.of(call.argument(2)));
-        }
+        FieldChanges.propagateValues(call, change(call, result, "hincrbyfloat"), List.of(call.argument(2), result));
         call.reply().bulk(result);
     }
 
     private static void delete(Call call) {
-        Entry entry = write(call, call.count(), 1);
-        int removed = 0;
-        if (entry != null) {
-            HashValue hash = (HashValue) entry.value();
-            for (int i = 2; i < call.count(); i++) {
-                if (hash.remove(call.argument(i))) {
-                    removed++;
-                }
-            }
-            if (removed > 0) {
-                call.changedOrEmptied(entry, EventClass.HASH, "hdel");
+        NamedFields fields = new NamedFields(call, 2, call.count() - 2, 1);
+        Entry entry = find(call, fields);
+        call.reply().integer(entry == null ? 0 : delete(call, entry, fields));
+    }
+
+    /** Deletes fields, and returns how many of them existed. */
+    static int delete(Call call, Entry entry, List<byte[]> fields) {
+        List<byte[]> removed = changeEach(fields, ((HashValue) entry.value())::remove);
+        FieldChanges.deleted(call, entry, removed);
+        return removed.size();
+    }
+
+    /** Tries a change on each field, and returns the changed ones. */
+    static List<byte[]> changeEach(List<byte[]> fields, Predicate<byte[]> change) {
+        List<byte[]> changed = new ArrayList<>();
+        for (byte[] field : fields) {
+            if (change.test(field)) {
+                changed.add(field);
             }
         }
-        call.reply().integer(removed);
+        return changed;
     }
 
     // ---- reading ----
@@ -262,7 +265,7 @@ final class HashCommands {
             Scan.answerNothing(call.reply());
             return;
         }
-        Scan scan = new Scan(ScanOptions.ofCollection(call.arguments()));
+        Scan scan = new Scan(ScanOptions.ofCollection(call));
         HashValue.Visitor visitor = (field, value) -> {
             if (scan.meets(field) && !hash.isExpired(field, call.fieldTimeMs())) {
                 scan.add(field, value);

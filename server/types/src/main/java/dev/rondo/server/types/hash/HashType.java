@@ -33,7 +33,8 @@ public enum HashType implements TypeDefinition<HashValue> {
 
     @Override
     public List<CommandSpec> commands() {
-        return CommandFamily.concat(HashCommands.commands(), HashExpiryCommands.commands());
+        return CommandFamily.concat(
+                HashCommands.commands(), HashExpiryCommands.commands(), CombinedHashCommands.commands());
     }
 
     @Override

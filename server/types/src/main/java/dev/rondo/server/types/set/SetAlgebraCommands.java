@@ -39,9 +39,9 @@ final class SetAlgebraCommands {
                 answering("sinter").runs(call -> answer(call, INTERSECTION)),
                 answering("sunion").runs(call -> answer(call, SetAlgebra::union)),
                 answering("sdiff").runs(call -> answer(call, SetAlgebra::difference)),
-                storing("sinterstore", "RW").runs(call -> store(call, INTERSECTION)),
-                storing("sunionstore", "OW").runs(call -> store(call, SetAlgebra::union)),
-                storing("sdiffstore", "OW").runs(call -> store(call, SetAlgebra::difference)),
+                storing("sinterstore").runs(call -> store(call, INTERSECTION)),
+                storing("sunionstore").runs(call -> store(call, SetAlgebra::union)),
+                storing("sdiffstore").runs(call -> store(call, SetAlgebra::difference)),
                 command("sintercard", -3)
                         .flags(Flag.READONLY, Flag.MOVABLEKEYS)
                         .acl(Category.SET)
@@ -57,11 +57,11 @@ final class SetAlgebraCommands {
                 .tips("nondeterministic_output_order");
     }
 
-    private static CommandSpec storing(String name, String targetFlag) {
+    private static CommandSpec storing(String name) {
         return command(name, -3)
                 .flags(Flag.WRITE, Flag.DENYOOM)
                 .acl(Category.SET)
-                .keys(1, 1, 1, targetFlag, "update")
+                .keys(1, 1, 1, "OW", "update")
                 .keys(2, -1, 1, "RO", "access");
     }
 

@@ -254,7 +254,7 @@ final class SetCommands {
             Scan.answerNothing(call.reply());
             return;
         }
-        Scan scan = new Scan(ScanOptions.ofCollection(call.arguments()));
+        Scan scan = new Scan(ScanOptions.ofCollection(call));
         Consumer<byte[]> visitor = member -> {
             if (scan.meets(member)) {
                 scan.add(member);

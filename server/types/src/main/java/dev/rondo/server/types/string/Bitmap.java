@@ -25,7 +25,20 @@ public final class Bitmap {
         AND,
         OR,
         XOR,
-        NOT;
+        NOT,
+        /** The bits that the first bitmap has, and no other one. */
+        DIFF,
+        /** The bits that another bitmap has, and not the first one. */
+        DIFF1,
+        /** The bits that the first bitmap has, and another one too. */
+        ANDOR,
+        /** The bits that exactly one bitmap has. */
+        ONE;
+
+        /** Whether the operation compares the first bitmap with the union of the others. */
+        boolean comparesFirst() {
+            return this == DIFF || this == DIFF1 || this == ANDOR;
+        }
 
         /** The name in lower case. */
         public String word() {
@@ -163,26 +176,40 @@ public final class Bitmap {
     public static void combine(Operation operation, List<StringBytes> operands, StringBytes result) {
         byte[] block = new byte[Math.min(result.length(), BLOCK_BYTES)];
         byte[] other = new byte[block.length];
+        byte[] mask = new byte[operation.comparesFirst() || operation == Operation.ONE ? block.length : 0];
         List<StringBytes> others = new ArrayList<>(operands.subList(1, operands.size()));
         others.sort(Comparator.comparingInt(StringBytes::length).reversed());
         for (int at = 0, count; at < result.length(); at += count) {
             count = Math.min(block.length, result.length() - at);
             Arrays.fill(block, operands.get(0).read(at, block), block.length, (byte) 0);
-            if (operation == Operation.NOT) {
-                invert(block);
-            }
+            Arrays.fill(mask, (byte) 0);
             for (StringBytes operand : others) {
                 int length = operand.read(at, other);
                 switch (operation) {
                     case AND -> and(block, other, length);
                     case OR -> or(block, other, length);
-                    default -> xor(block, other, length);
+                    case XOR -> xor(block, other, length);
+                    case ONE -> orNotingRepeats(block, mask, other, length);
+                    default -> or(mask, other, length);
                 }
                 if (length == 0) {
                     break; // the shorter operands have ended too
                 }
             }
+            finish(operation, block, mask);
             result.write(at, StringBytes.of(block, 0, count));
+        }
+    }
+
+    /** The mask is the union of all operands but the first. For ONE, it has the bits of several operands. */
+    private static void finish(Operation operation, byte[] block, byte[] mask) {
+        switch (operation) {
+            case NOT, DIFF1 -> invert(block);
+            case DIFF, ONE -> invert(mask);
+            default -> {}
+        }
+        if (mask.length > 0) {
+            and(block, mask, mask.length);
         }
     }
 
@@ -210,6 +237,13 @@ public final class Bitmap {
     private static void xor(byte[] result, byte[] operand, int length) {
         for (int i = 0; i < length; i++) {
             result[i] ^= operand[i];
+        }
+    }
+
+    private static void orNotingRepeats(byte[] result, byte[] repeats, byte[] operand, int length) {
+        for (int i = 0; i < length; i++) {
+            repeats[i] |= (byte) (result[i] & operand[i]);
+            result[i] |= operand[i];
         }
     }
 }

@@ -105,25 +105,20 @@ final class BitmapCommands {
         return Arguments.is(unit, "bit");
     }
 
+    /** BITCOUNT. As in Valkey, a range needs no end. */
     private static void count(Call call) {
+        if (call.count() > 5) {
+            throw CommandException.syntax();
+        }
+        long start = call.count() > 2 ? call.longArgument(2) : 0;
+        long end = call.count() > 3 ? call.longArgument(3) : -1;
+        boolean inBits = call.count() == 5 && isInBits(call.argument(4));
         StringBytes string = call.readString(call.argument(1));
-        if (string == null) {
+        if (string == null || start < 0 && end < 0 && start > end) {
             call.reply().integer(0);
             return;
         }
-        int length = string.length();
-        Range range = new Range(0, 8L * length);
-        if (call.count() == 4 || call.count() == 5) {
-            long start = call.longArgument(2);
-            long end = call.longArgument(3);
-            if (start < 0 && end < 0 && start > end) {
-                call.reply().integer(0);
-                return;
-            }
-            range = Range.of(start, end, length, call.count() == 5 && isInBits(call.argument(4)));
-        } else if (call.count() != 2) {
-            throw CommandException.syntax();
-        }
+        Range range = Range.of(start, end, string.length(), inBits);
         call.reply().integer(Bitmap.count(string, range.from, range.to));
     }
 
@@ -133,19 +128,19 @@ final class BitmapCommands {
         if (bit != 0 && bit != 1) {
             throw new CommandException("ERR The bit argument must be 1 or 0.");
         }
+        if (call.count() > 6) {
+            throw CommandException.syntax();
+        }
+        long start = call.count() > 3 ? call.longArgument(3) : 0;
+        boolean inBits = call.count() == 6 && isInBits(call.argument(5));
+        boolean endless = call.count() < 5;
+        long end = endless ? -1 : call.longArgument(4);
         StringBytes string = call.readString(call.argument(1));
         if (string == null) {
             call.reply().integer(-bit);
             return;
         }
-        if (call.count() > 6) {
-            throw CommandException.syntax();
-        }
-        int length = string.length();
-        long start = call.count() > 3 ? call.longArgument(3) : 0;
-        boolean inBits = call.count() == 6 && isInBits(call.argument(5));
-        boolean endless = call.count() < 5;
-        Range range = Range.of(start, endless ? -1 : call.longArgument(4), length, inBits);
+        Range range = Range.of(start, end, string.length(), inBits);
         long found = Bitmap.first(bit == 1, string, range.from, range.to);
         boolean behind = found < 0 && endless && bit == 0 && range.from < range.to;
         call.reply().integer(behind ? range.to : found);
@@ -166,6 +161,12 @@ final class BitmapCommands {
         Operation operation = operation(call.argument(1));
         if (operation == Operation.NOT && call.count() != 4) {
             throw new CommandException("ERR BITOP NOT must be called with a single source key.");
+        }
+        if (operation.comparesFirst() && call.count() == 4) {
+            throw new CommandException("ERR BITOP " + operation + " must be called with at least two source keys.");
+        }
+        if (operation.comparesFirst() || operation == Operation.ONE) {
+            call.requireUpgradedCluster();
         }
         RepeatedKeys.check(call, 3, call.count());
         List<StringBytes> operands = new ArrayList<>();

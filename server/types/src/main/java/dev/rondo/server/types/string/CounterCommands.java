@@ -13,14 +13,10 @@ import dev.rondo.server.command.FloatIncrement;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.resp.Ascii;
 import java.util.List;
 
-/** Strings as numbers: INCR, DECR and INCRBYFLOAT. */
+/** Strings as numbers: INCR, DECR, INCRBYFLOAT and INCREX. */
 final class CounterCommands {
-    private static final byte[] SET = Ascii.bytes("SET");
-    private static final byte[] KEEPTTL = Ascii.bytes("KEEPTTL");
-
     private CounterCommands() {}
 
     static List<CommandSpec> commands() {
@@ -29,7 +25,8 @@ final class CounterCommands {
                 counter("decr", 2).runs(call -> add(call, -1)),
                 counter("incrby", 3).runs(call -> add(call, call.longArgument(2))),
                 counter("decrby", 3).runs(CounterCommands::decrBy),
-                counter("incrbyfloat", 3).runs(CounterCommands::addFloat));
+                counter("incrbyfloat", 3).runs(CounterCommands::addFloat),
+                counter("increx", -2).runs(BoundedIncrement::run));
     }
 
     private static CommandSpec counter(String name, int arity) {
@@ -60,12 +57,12 @@ final class CounterCommands {
         call.reply().integer(sum);
     }
 
-    private static long toLong(Object string) {
+    static long toLong(Object string) {
         return string instanceof Long number ? number : Arguments.toLong(textOf(string));
     }
 
     /** No number is as long as a string in chunks. An empty text gives the same error without a huge copy. */
-    private static byte[] textOf(Object string) {
+    static byte[] textOf(Object string) {
         return string instanceof ChunkedString ? new byte[0] : StringValue.bytes(string);
     }
 
@@ -77,7 +74,7 @@ final class CounterCommands {
         byte[] text = new FloatIncrement(addend).addTo(textOf(old), FloatIncrement.NOT_A_FLOAT);
         call.set(key, entry, text, true);
         call.event(EventClass.STRING, "incrbyfloat", key);
-        call.propagate(SET, key, text, KEEPTTL);
+        StringCommands.propagateSet(call, key, text, Entry.NO_EXPIRY, true);
         call.reply().bulk(text);
     }
 }

@@ -8,6 +8,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
+import dev.rondo.server.command.ExpiryOption;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.Packing;
@@ -88,7 +89,14 @@ final class StringCommands {
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, -1, 2, "OW", "insert")
-                        .runs(StringCommands::mSetNx));
+                        .runs(StringCommands::mSetNx),
+                command("msetex", -4)
+                        .flags(Flag.WRITE, Flag.DENYOOM, Flag.MOVABLEKEYS)
+                        .acl(Category.STRING)
+                        .countedPairs(1, "OW", "update")
+                        .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+                        .splitsIf(StringCommands::hasOnlyExpiry)
+                        .runs(StringCommands::mSetEx));
     }
 
     private static void get(Call call) {
@@ -131,10 +139,10 @@ final class StringCommands {
 
     /** The new expiry replaces the old one. Removing that first would write counters that all event loops share. */
     private static void setExpiring(Call call, byte[] key, @Nullable Entry present, byte[] value, long atMs) {
-        Entry entry = call.set(key, present, StringValue.of(value), /* keepExpiry= */ true);
+        Entry entry = call.overwrite(key, present, StringValue.of(value), /* keepExpiry= */ true);
         call.event(EventClass.STRING, "set", key);
         expireAt(call, entry, atMs);
-        call.propagate(SET, key, value, PXAT, Ascii.decimal(atMs));
+        propagateSet(call, key, value, atMs, false);
     }
 
     private static void setWithOptions(Call call, StringOptions options) {
@@ -153,19 +161,36 @@ final class StringCommands {
             }
             return;
         }
-        if (options.hasExpiry()) {
+        if (options.isAbsolute() && !call.mustObey() && call.isPast(expireAtMs)) {
+            expireAtOnce(call, key);
+        } else if (options.hasExpiry()) {
             setExpiring(call, key, present, value, expireAtMs);
         } else {
-            call.set(key, present, StringValue.of(value), options.keepTtl());
+            call.overwrite(key, present, StringValue.of(value), options.keepTtl());
             call.event(EventClass.STRING, "set", key);
-            if (options.keepTtl()) {
-                call.propagate(SET, key, value, KEEPTTL);
-            } else {
-                call.propagate(SET, key, value);
-            }
+            propagateSet(call, key, value, Entry.NO_EXPIRY, options.keepTtl());
         }
         if (!options.get()) {
             call.reply().ok();
+        }
+    }
+
+    /** Takes the place of storing a string with an expiry in the past. */
+    static void expireAtOnce(Call call, byte[] key) {
+        call.stats().expired++;
+        if (call.delete(key)) {
+            call.propagate(KeyExpiry.DEL, key);
+        }
+    }
+
+    /** Propagates a SET. {@code keepTtl} counts only if the expiry is {@link Entry#NO_EXPIRY}. */
+    static void propagateSet(Call call, byte[] key, byte[] value, long expireAtMs, boolean keepTtl) {
+        if (expireAtMs != Entry.NO_EXPIRY) {
+            call.propagate(SET, key, value, PXAT, Ascii.decimal(expireAtMs));
+        } else if (keepTtl) {
+            call.propagate(SET, key, value, KEEPTTL);
+        } else {
+            call.propagate(SET, key, value);
         }
     }
 
@@ -198,7 +223,7 @@ final class StringCommands {
         Entry present = call.read(key);
         replyWithValue(call.reply(), present);
         call.requireWholeReply();
-        call.set(key, present, StringValue.of(value), false);
+        call.overwrite(key, present, StringValue.of(value), false);
         call.event(EventClass.STRING, "set", key);
         call.propagate(SET, key, value);
     }
@@ -262,6 +287,45 @@ final class StringCommands {
         effect[0] = MSET;
         call.propagate(effect);
         call.reply().integer(1);
+    }
+
+    private static void mSetEx(Call call) {
+        long pairs = Arguments.toLong(call.argument(1), 1, Integer.MAX_VALUE, "ERR invalid numkeys value");
+        if (2 + 2 * pairs > call.count()) {
+            throw new CommandException("ERR wrong number of key-value pairs");
+        }
+        int end = 2 + 2 * (int) pairs;
+        StringOptions options = StringOptions.ofMSetEx(call.arguments(), end);
+        long expireAtMs = options.expireAtMs(call);
+        long bytes = 0;
+        for (int i = 2; i < end; i += 2) {
+            if (!options.allow(call.peek(call.argument(i)))) {
+                call.reply().integer(0);
+                return;
+            }
+            bytes += call.argument(i + 1).length;
+        }
+        call.requireRoomToCopy(bytes);
+        for (int i = 2; i < end; i += 2) {
+            byte[] key = call.argument(i);
+            byte[] value = call.argument(i + 1);
+            Entry entry = call.overwrite(key, call.write(key), StringValue.of(value), options.keepTtl());
+            if (options.hasExpiry()) {
+                expireAt(call, entry, expireAtMs);
+            }
+            call.event(EventClass.STRING, "set", key); // Redis has the other order in SET
+            propagateSet(call, key, value, expireAtMs, options.keepTtl());
+        }
+        call.reply().integer(1);
+    }
+
+    /** Whether at most an expiry follows the pairs of MSETEX. NX and XX would make the keys depend on one another. */
+    private static boolean hasOnlyExpiry(byte[][] arguments) {
+        long options = arguments.length - 2 - 2 * Arguments.toLong(arguments[1]);
+        int last = arguments.length - 1;
+        return options == 0
+                || options == 1 && Arguments.is(arguments[last], "keepttl")
+                || options == 2 && ExpiryOption.named(arguments[last - 1]) != null && Ascii.isLong(arguments[last]);
     }
 
     private static void requirePairs(Call call) {

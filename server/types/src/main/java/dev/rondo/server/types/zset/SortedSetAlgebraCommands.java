@@ -35,12 +35,18 @@ final class SortedSetAlgebraCommands {
     private enum Aggregate {
         SUM,
         MIN,
-        MAX;
+        MAX,
+        /** The sum of the weights of the inputs that have the member. */
+        COUNT;
+
+        double weigh(SortedSetInput input, double score) {
+            return this == COUNT ? input.weight : input.weight * score;
+        }
 
         /** As in Redis, infinities of both signs add up to 0. */
         double of(double total, double score) {
             return switch (this) {
-                case SUM -> orZero(total + score);
+                case SUM, COUNT -> orZero(total + score);
                 case MIN -> score < total ? score : total;
                 case MAX -> score > total ? score : total;
             };
@@ -111,6 +117,9 @@ final class SortedSetAlgebraCommands {
         switch (use) {
             case COUNT -> call.reply().integer(intersectionSize(inputs, options.limit));
             case STORE -> {
+                if (options.aggregate == Aggregate.COUNT) {
+                    call.requireUpgradedCluster();
+                }
                 SortedSetValue result = result(call, operation, inputs, options.aggregate);
                 result.fit(call.limits());
                 SortedSetRangeCommands.store(
@@ -198,7 +207,7 @@ final class SortedSetAlgebraCommands {
         HashTable<Total> totals = new HashTable<>();
         for (SortedSetInput input : inputs) {
             input.forEach((member, score) -> {
-                double weighed = orZero(input.weight * score);
+                double weighed = orZero(aggregate.weigh(input, score));
                 int hash = HashTable.hash(member);
                 Total total = totals.find(member, hash);
                 if (total == null) {
@@ -215,13 +224,13 @@ final class SortedSetAlgebraCommands {
 
     /** The aggregated score of a member of the first input; NaN if another input does not contain the member. */
     private static double intersection(SortedSetInput[] inputs, byte[] member, double score, Aggregate aggregate) {
-        double total = orZero(inputs[0].weight * score);
+        double total = orZero(aggregate.weigh(inputs[0], score));
         for (int i = 1; i < inputs.length; i++) {
             double other = inputs[i].score(member);
             if (Double.isNaN(other)) {
                 return Double.NaN;
             }
-            total = aggregate.of(total, inputs[i].weight * other);
+            total = aggregate.of(total, aggregate.weigh(inputs[i], other));
         }
         return total;
     }

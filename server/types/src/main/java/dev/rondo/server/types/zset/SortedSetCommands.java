@@ -256,7 +256,7 @@ public final class SortedSetCommands {
             Scan.answerNothing(call.reply());
             return;
         }
-        Scan scan = new Scan(ScanOptions.ofCollection(call.arguments()));
+        Scan scan = new Scan(ScanOptions.ofCollection(call));
         SortedSetValue.Visitor visitor = (member, score) -> {
             if (scan.meets(member)) {
                 scan.add(member, set.isPacked() ? ScoreText.packed(score) : ScoreText.precise(score));

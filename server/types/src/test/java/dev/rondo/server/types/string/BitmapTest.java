@@ -63,8 +63,8 @@ class BitmapTest {
         }
     }
 
-    @Property
-    void combinesAsByteByByte(@ForAll Operation operation, @ForAll long seed) {
+    @Property(tries = 400)
+    void combinesAsBitByBit(@ForAll Operation operation, @ForAll long seed) {
         Random random = new Random(seed);
         byte[][] operands = new byte[operation == Operation.NOT ? 1 : 1 + random.nextInt(4)][];
         int[] lengths = new int[operands.length];
@@ -74,16 +74,24 @@ class BitmapTest {
             lengths[i] = random.nextInt(operands[i].length + 1);
         }
         byte[] expected = new byte[Arrays.stream(lengths).max().getAsInt()];
-        for (int at = 0; at < expected.length; at++) {
-            int result = at < lengths[0] ? operands[0][at] : 0;
-            result = operation == Operation.NOT ? ~result : result;
-            for (int i = 1; i < operands.length; i++) {
-                int other = at < lengths[i] ? operands[i][at] : 0;
-                result = operation == Operation.AND
-                        ? result & other
-                        : operation == Operation.OR ? result | other : result ^ other;
+        for (int at = 0; at < 8 * expected.length; at++) {
+            boolean first = at / 8 < lengths[0] && bit(operands[0], at);
+            int count = 0;
+            for (int i = 0; i < operands.length; i++) {
+                count += at / 8 < lengths[i] && bit(operands[i], at) ? 1 : 0;
             }
-            expected[at] = (byte) result;
+            boolean isSet =
+                    switch (operation) {
+                        case AND -> count == operands.length;
+                        case OR -> count > 0;
+                        case XOR -> count % 2 == 1;
+                        case NOT -> !first;
+                        case DIFF -> first && count == 1;
+                        case DIFF1 -> !first && count > 0;
+                        case ANDOR -> first && count > 1;
+                        case ONE -> count == 1;
+                    };
+            expected[at / 8] |= (byte) (isSet ? 0x80 >> at % 8 : 0);
         }
         List<StringBytes> views = new ArrayList<>();
         for (int i = 0; i < operands.length; i++) {

@@ -375,4 +375,35 @@ class GatewayScopeTest {
         assertEquals(List.of("OK", List.of(far, "x")), List.of(client.read(), client.read()));
         assertEquals(List.of("message", "__keyevent@1__:set", far), listener.read());
     }
+
+    @Test
+    void rulesForDatabasesHoldOnAllNodes() {
+        WireClient user = cluster.connectAs("tenant", "~* +@all db=1");
+        expectError("NOPERM", user.call("GET", far));
+        assertEquals(List.of("OK", "OK"), transaction(user, "SELECT 1", "SET " + far + " x"));
+        assertEquals("x", user.call("GET", far));
+        expectError("NOPERM", user.call("MOVE", far, "0"));
+    }
+
+    @Test
+    void aClusterScanLeadsFromNodeToNode() {
+        client.call("MSET", near, "1", far, "2");
+        List<WireClient> nodes = List.of(cluster.near.connect(), cluster.far.connect());
+        Set<Object> keys = new HashSet<>();
+        String cursor = (String) ((List<?>) nodes.get(0).call("CLUSTERSCAN", "0")).get(0);
+        for (int turn = 0; !cursor.equals("0"); turn++) {
+            Object reply = nodes.get(turn % 2).call("CLUSTERSCAN", cursor);
+            if (reply instanceof List<?> page) {
+                cursor = (String) page.get(0);
+                keys.addAll((List<?>) page.get(1));
+            } else {
+                expectError("MOVED", reply);
+            }
+        }
+        assertEquals(Set.of(near, far), keys);
+        expectError(
+                "MOVED",
+                nodes.get(0).call("CLUSTER", "FLUSHSLOT", "" + nodes.get(0).call("CLUSTER", "KEYSLOT", far)));
+        nodes.forEach(WireClient::close);
+    }
 }

@@ -6,14 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** CLUSTER SLOT-STATS, HOTKEYS and COMMANDLOG on a cluster of one node. */
+/** The commands that look at slots and keys, such as CLUSTER SLOT-STATS and HOTKEYS, on a cluster of one node. */
 class LoadTest {
     private static PlainNode node;
     private static WireClient client;
@@ -248,5 +250,40 @@ class LoadTest {
         assertEquals(client.call("SLOWLOG", "GET", "1"), client.call("COMMANDLOG", "GET", "1", "slow"));
         assertEquals(client.call("SLOWLOG", "LEN"), client.call("COMMANDLOG", "LEN", "slow"));
         client.call("CONFIG", "SET", "slowlog-log-slower-than", "10000");
+    }
+
+    @Test
+    void keySizesAreCountedInPowersOfTwo() {
+        client.call("MSET", "{a}1", "", "{a}2", "xy", "{a}3", "123", "{a}4", "x".repeat(5000));
+        client.call("RPUSH", "list", "a");
+        assertEquals(
+                List.of("db0_distrib_strings_sizes:0=1,2=2,4K=1", "db0_distrib_lists_items:1=1"),
+                String.valueOf(client.call("INFO", "keysizes")).lines().skip(1).toList());
+    }
+
+    @Test
+    void aSlotCanBeScannedAndFlushedAlone() {
+        client.call("MSET", "{b}1", "", "{b}2", "");
+        client.call("SADD", "a", "1");
+        client.call("COPY", "{b}1", "{b}1", "DB", "1");
+        assertEquals(Set.of("a", "{b}1", "{b}2"), clusterScan("COUNT 1"));
+        assertEquals(Set.of("a"), clusterScan("TYPE set"));
+        assertEquals(Set.of("{b}1", "{b}2"), clusterScan("SLOT " + slotOf("b")));
+        assertEquals(Set.of("{b}2"), clusterScan("MATCH {b}*2"));
+        assertEquals(error("Invalid cursor"), client.call("CLUSTERSCAN", "1"));
+        assertEquals("OK", client.call("CLUSTER", "FLUSHSLOT", slotOf("b")));
+        assertEquals(Map.of("key-count", 0L), statsOf("b"));
+        assertEquals(1L, client.call("DBSIZE"));
+    }
+
+    private static Set<Object> clusterScan(String options) {
+        Set<Object> keys = new HashSet<>();
+        Object cursor = "0";
+        do {
+            List<?> page = (List<?>) client.call(("CLUSTERSCAN " + cursor + " " + options).split(" "));
+            cursor = page.get(0);
+            keys.addAll((List<?>) page.get(1));
+        } while (!cursor.equals("0"));
+        return keys;
     }
 }

@@ -72,6 +72,10 @@ class OlderFoldersTest {
                     "GEOSEARCHSTORE g g BYPOLYGON 3 0 0 1 0 0 1")) {
                 assertTrue(nodes.route(0, command.split(" ")).toString().contains("upgrade finish"), command);
             }
+            for (String rule : List.of("db=0", "+@json", "-clusterscan")) {
+                assertTrue(
+                        nodes.ask(0, "ACL", "SETUSER", "new", rule).toString().contains("upgrade finish"), rule);
+            }
             String[] newPolicy = {"CONFIG", "SET", "maxmemory-policy", "allkeys-s3fifo"};
             assertTrue(nodes.ask(0, newPolicy).toString().contains("until 'rondo admin upgrade finish'"));
 

@@ -407,4 +407,18 @@ class SnapshotTest {
             assertEquals(values.get("{large}sum"), large);
         }
     }
+
+    @Test
+    void aCancelledSnapshotLeavesNoFileAndStopsNoWrites() throws Exception {
+        try (RondoServer server = start("rdb-key-save-delay", "100000000");
+                WireClient client = WireClient.to(server.port())) {
+            client.call("MSET", "a", "1", "b", "2");
+            client.call("BGSAVE");
+            assertEquals("Background saving cancelled", client.call("BGSAVE", "CANCEL"));
+            await(() -> client.call("INFO", "persistence").toString().contains("rdb_bgsave_in_progress:0"));
+            assertTrue(Files.notExists(folder.resolve("dump.rdb")));
+            assertEquals("OK", client.call("SET", "a", "3"));
+            client.call("CONFIG", "SET", "save", "");
+        }
+    }
 }

@@ -244,4 +244,23 @@ class TlsTest {
             assertEquals("OK", client.call("AUTH", "s3cret"));
         }
     }
+
+    @Test
+    void aCertificateCanNameItsUser() {
+        WireClient admin = node.connect();
+        admin.call("ACL", "SETUSER", "client", "on", ">secret", "+acl");
+        assertEquals("default", userOfNewClient());
+        admin.call("CONFIG", "SET", "tls-auth-clients-user", "cn");
+        assertEquals("client", userOfNewClient());
+        admin.call("ACL", "SETUSER", "client", "off");
+        assertEquals("default", userOfNewClient());
+        assertTrue(String.valueOf(admin.call("ACL", "LOG")).contains("tls-cert"));
+        admin.call("CONFIG", "SET", "tls-auth-clients-user", "off");
+    }
+
+    private static String userOfNewClient() {
+        try (WireClient client = connect()) {
+            return String.valueOf(client.call("ACL", "WHOAMI"));
+        }
+    }
 }

@@ -549,7 +549,7 @@ public final class Call extends Invocation {
      * makes them even if its term has just ended, or it would add a second entry beside an expired one.
      */
     public boolean mayMaintain(Slot home) {
-        return home.isPrimary() && (!databases().isReadOnly() || spec().is(Flag.WRITE));
+        return home.isPrimary() && (!databases().keepsExpired() || spec().is(Flag.WRITE));
     }
 
     /** Changes that no client has requested, such as expiry. */
@@ -752,6 +752,7 @@ public final class Call extends Invocation {
         Slot home = slotOf(entry);
         home.changed(entry);
         home.setVersion(entry, stamp(home));
+        databases().memory().modified(entry, nowMs());
         home.listeners().touchedQuietly(entry.key());
         dirty = true;
     }
@@ -793,6 +794,7 @@ public final class Call extends Invocation {
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
     private void written(Slot home, Entry entry) {
         home.setVersion(entry, stamp(home));
+        databases().memory().modified(entry, nowMs());
         home.listeners().touched(entry, callerOrNull());
         dirty = true;
         reclaimLater(home);

@@ -21,6 +21,9 @@ public interface Caller {
     /** Whether the client has sent CLIENT NO-TOUCH ON. */
     boolean isNoTouch();
 
+    /** Whether the client sees expired keys in import mode (CLIENT IMPORT-SOURCE). */
+    boolean isImportSource();
+
     /** Whether the client has sent READONLY, which allows it to read from replicas. */
     boolean isReadOnly();
 

@@ -449,9 +449,9 @@ public final class CommandSpec {
         return !keySpecs.isEmpty() || keyFinder != null;
     }
 
-    /** Whether the command has keys that are not shard channels. */
+    /** Whether the command has keys that are not shard channels or cursors. */
     public boolean hasRealKeys() {
-        return keyFinder != null || keySpecs.stream().anyMatch(spec -> !spec.isNotKey());
+        return keySpecs.isEmpty() ? keyFinder != null : keySpecs.stream().anyMatch(spec -> !spec.isNotKey());
     }
 
     /** The indexes that {@link #keyFinder} finds. Empty if there is no finder, or if the arguments are malformed. */

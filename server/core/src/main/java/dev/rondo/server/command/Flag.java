@@ -38,6 +38,8 @@ public enum Flag {
     HEALTH_CHECK,
     /** Nodes of an older cluster version could not apply its effect. See {@link Call#requireUpgradedCluster}. */
     NEW_EFFECT,
+    /** It reads or changes every database, so its user needs the rule "alldbs". */
+    ALL_DATABASES,
     /** It waits for another server. */
     NETWORK_IO,
     /** Its first argument is the database for later commands. */

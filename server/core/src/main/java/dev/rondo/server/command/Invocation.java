@@ -28,6 +28,7 @@ public abstract sealed class Invocation permits Call {
     private int prefix; // the selected database if all share the keyspace; otherwise 0
     private long nowMs;
     private long expiryTimeMs;
+    private boolean isTimeAgreed;
     private long micros; // 0 until first used
     private boolean applying;
     private boolean isFromSource;
@@ -37,7 +38,7 @@ public abstract sealed class Invocation permits Call {
     /** Decides whether a client may read keys that a request does not name. */
     @FunctionalInterface
     public interface KeyReadRule {
-        boolean mayReadAnyKeyWith(Caller caller, CommandSpec spec, byte[][] arguments);
+        boolean mayReadAnyKeyWith(Caller caller, int database, CommandSpec spec, byte[][] arguments);
     }
 
     @SuppressWarnings("NullAway.Init") // askedBy and command are called before each command
@@ -68,6 +69,10 @@ public abstract sealed class Invocation permits Call {
         reply = newReply;
         nowMs = newNowMs;
         expiryTimeMs = isReplay ? newNowMs : databases.expiryTimeMs(newNowMs);
+        isTimeAgreed = expiryTimeMs == newNowMs;
+        if (newCaller != null && newCaller.isImportSource() && databases.isImporting()) {
+            expiryTimeMs = 0;
+        }
         micros = 0;
         applying = isReplay;
         isFromSource = false;
@@ -77,6 +82,7 @@ public abstract sealed class Invocation permits Call {
     void sentBySource() {
         isFromSource = true;
         expiryTimeMs = nowMs;
+        isTimeAgreed = true;
     }
 
     /** Declares that the next commands belong to a script, or to a transaction with scripts. */
@@ -211,7 +217,7 @@ public abstract sealed class Invocation permits Call {
 
     /** Refuses the command if the cluster has not agreed on the time. */
     public void requireAgreedTime() {
-        if (expiryTimeMs != nowMs) {
+        if (!isTimeAgreed) {
             throw new CommandException(
                     "ERR The nodes do not agree on the time yet. Correct their clocks, or start the missing nodes");
         }
@@ -318,6 +324,7 @@ public abstract sealed class Invocation permits Call {
      * Whether the client may read keys that its request does not name. Always true without a client, as in a replay.
      */
     public boolean mayReadAnyKey() {
-        return caller == null || anyKey != null && anyKey.mayReadAnyKeyWith(caller, spec, arguments);
+        return caller == null
+                || anyKey != null && anyKey.mayReadAnyKeyWith(caller, database().number(), spec, arguments);
     }
 }

@@ -74,8 +74,13 @@ public final class Scan {
 
     /** Replies with the next cursor and the elements found. */
     public void answer(ReplyWriter reply, long next) {
+        answer(reply, Long.toString(next));
+    }
+
+    /** The same with a cursor that is not a number. */
+    public void answer(ReplyWriter reply, String next) {
         reply.array(2);
-        reply.bulkLong(next);
+        reply.bulk(next);
         reply.array(found.size());
         found.forEach(reply::bulk);
     }

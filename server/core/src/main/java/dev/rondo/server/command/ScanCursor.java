@@ -36,6 +36,16 @@ public record ScanCursor(int slot, long position, boolean isGuided) {
         return new ScanCursor(slot, isOurs ? within >>> PROCESS_BITS : 0, true);
     }
 
+    /** The cursor of a guided scan, from a slot and the result of {@link #withinSlot}. */
+    public static ScanCursor guidedAt(int slot, long within) {
+        return of(guided(within << SLOT_BITS | slot));
+    }
+
+    /** The {@link #number} without the slot. */
+    public long withinSlot() {
+        return unguided(number()) >>> SLOT_BITS;
+    }
+
     /** The slot of a cursor, as a number. */
     public static int slotOf(long number) {
         return (int) number & KeySlot.SLOTS - 1;

@@ -33,6 +33,7 @@ public final class Databases {
     private volatile boolean isReplaying;
     private volatile String source = "";
     private volatile @Nullable LongPredicate isAgreed; // null if the clock of this node decides alone
+    private volatile boolean isImporting;
 
     /**
      * Creates database 0.
@@ -76,6 +77,20 @@ public final class Databases {
     public long expiryTimeMs(long nowMs) {
         LongPredicate rule = isAgreed;
         return rule == null || rule.test(nowMs) ? nowMs : 0;
+    }
+
+    /** Whether import-mode is on. Another server then decides which keys expire, and sends their deletions. */
+    public boolean isImporting() {
+        return isImporting;
+    }
+
+    public void importing(boolean yes) {
+        isImporting = yes;
+    }
+
+    /** Whether expired keys stay, hidden, until a write removes them. */
+    public boolean keepsExpired() {
+        return isImporting || isReadOnly();
     }
 
     private Keyspace create(int number) {

@@ -8,15 +8,18 @@ public enum EvictionPolicy {
     VOLATILE_LFU(true, Order.SELDOM_USED),
     VOLATILE_RANDOM(true, Order.RANDOM),
     VOLATILE_TTL(true, Order.SOON_EXPIRED),
+    VOLATILE_LRM(true, Order.UNMODIFIED),
     ALLKEYS_LRU(false, Order.IDLE),
     ALLKEYS_LFU(false, Order.SELDOM_USED),
     ALLKEYS_RANDOM(false, Order.RANDOM),
+    ALLKEYS_LRM(false, Order.UNMODIFIED),
     ALLKEYS_S3FIFO(false, Order.QUEUED),
     NOEVICTION(false, Order.NONE);
 
     /** Which of the evictable keys goes first. */
     enum Order {
         IDLE,
+        UNMODIFIED,
         SELDOM_USED,
         SOON_EXPIRED,
         RANDOM,
@@ -56,10 +59,15 @@ public enum EvictionPolicy {
         return order == Order.SELDOM_USED || order == Order.QUEUED;
     }
 
+    /** Whether entries record when they were last changed, and reads leave no trace. */
+    boolean ignoresReads() {
+        return order == Order.UNMODIFIED;
+    }
+
     /** Keys with lower ranks are evicted first; with S3-FIFO, they leave their queue first. Not negative. */
     public long rank(int useMark, long expireAtMs, long nowMs, EvictionRules rules) {
         return switch (order) {
-            case IDLE -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(useMark, nowMs);
+            case IDLE, UNMODIFIED -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(useMark, nowMs);
             case SELDOM_USED -> LruLfuClock.frequency(useMark, nowMs, rules.lfuDecayMinutes());
             case SOON_EXPIRED -> expireAtMs;
             case QUEUED -> S3FifoMark.position(useMark, nowMs);

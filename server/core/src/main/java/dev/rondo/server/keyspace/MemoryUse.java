@@ -148,8 +148,18 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Updates the use mark of a key that is used now. */
     public void used(Entry entry, long nowMs, RandomGenerator random) {
+        if (rules.policy().ignoresReads()) {
+            return;
+        }
         int mark = entry.useMark();
         entry.useMark(rules.isS3Fifo() ? S3FifoMark.used(mark, nowMs) : LruLfuClock.used(mark, nowMs, rules, random));
+    }
+
+    /** Updates the use mark of a key that has changed now. */
+    public void modified(Entry entry, long nowMs) {
+        if (rules.policy().ignoresReads()) {
+            entry.useMark(LruLfuClock.ofTime(nowMs));
+        }
     }
 
     /** The keys that S3-FIFO has evicted lately. They count as {@link #other} memory. */

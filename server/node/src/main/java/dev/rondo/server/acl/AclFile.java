@@ -13,7 +13,7 @@ import java.util.Set;
 
 /**
  * A file of users (directive aclfile). Each line has the word "user", the name and the rules, separated by single
- * blanks. The methods wait for the disk. Thread-safe.
+ * blanks. A line that starts with "#" is a comment. The methods wait for the disk. Thread-safe.
  */
 public final class AclFile {
     private final Path path;
@@ -53,7 +53,7 @@ public final class AclFile {
         for (String line : text.split("\n", -1)) {
             number++;
             String trimmed = trimmed(line, " \t\r\n");
-            if (!trimmed.isEmpty()) {
+            if (!trimmed.isEmpty() && !trimmed.startsWith("#")) {
                 readLine(trimmed, shownPath + ":" + number, number, rules, names, users, mistakes);
             }
         }

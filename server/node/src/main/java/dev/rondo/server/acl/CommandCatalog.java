@@ -7,12 +7,19 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The commands and categories that rules can name. Immutable. */
 public final class CommandCatalog {
     /** All ids are smaller than this, as in Redis. */
     public static final int MAX_COMMANDS = 1024;
+
+    /** Search, time series, vector sets, slot migration, and commands of Redis 6. */
+    private static final Pattern OF_OTHER_SERVERS =
+            Pattern.compile("@search|@timeseries|(_?ft|ts|search|timeseries)\\.[\\w|]+"
+                    + "|v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)"
+                    + "|trimslots|sflush|cluster\\|syncslots|stralgo|post|host:");
 
     private final Map<String, CommandFacts> byName = new HashMap<>();
     private final @Nullable CommandFacts[] byId = new CommandFacts[MAX_COMMANDS];
@@ -39,6 +46,11 @@ public final class CommandCatalog {
     /** Finds a command or subcommand by its lower-case name. Returns null if there is none. */
     @Nullable CommandFacts find(String name) {
         return byName.get(name);
+    }
+
+    /** Whether Rondo lacks a command or "@category" that files of Redis or Valkey can name. Its rule has no effect. */
+    boolean isOnlyInOtherServers(String name) {
+        return OF_OTHER_SERVERS.matcher(name).matches() && find(name) == null && category(name.substring(1)) == null;
     }
 
     /** The command or subcommand with that id. */

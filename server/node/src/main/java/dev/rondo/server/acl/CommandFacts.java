@@ -13,9 +13,16 @@ import org.jspecify.annotations.Nullable;
  * @param isFree whether every user may run it, as with AUTH
  * @param keys finds the keys of a request; null for a command without keys
  * @param channels how it uses channels
+ * @param databases which databases it uses
  */
 public record CommandFacts(
-        int id, String name, Set<String> categories, boolean isFree, @Nullable KeyFinder keys, ChannelUse channels) {
+        int id,
+        String name,
+        Set<String> categories,
+        boolean isFree,
+        @Nullable KeyFinder keys,
+        ChannelUse channels,
+        DatabaseUse databases) {
     /** Finds the keys among the arguments of a request, including the command's name. None if they are malformed. */
     @FunctionalInterface
     public interface KeyFinder {

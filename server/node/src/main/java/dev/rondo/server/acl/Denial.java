@@ -5,16 +5,19 @@ import dev.rondo.server.resp.Ascii;
 /**
  * The reason why a user may not run a request.
  *
- * @param at the index of the argument that is the denied key or channel; 0 if the command was denied
+ * @param at the index of the argument that is the denied database, key or channel; 0 if the command was denied
  */
 public record Denial(Reason reason, int at) {
     /** What was denied. If several selectors deny a request for different reasons, the last in this order counts. */
     public enum Reason {
+        DATABASE("database", "no permission"),
         COMMAND("command", "no permission to execute the command or subcommand"),
         KEY("key", "no permission to touch the specified keys"),
         CHANNEL("channel", "no permission to access one of the channels used as arguments"),
         /** A login with a wrong name or password. */
-        AUTH("auth", "no permission");
+        AUTH("auth", "no permission"),
+        /** A certificate that names no enabled user. */
+        TLS_CERT("tls-cert", "no permission");
 
         private final String logName;
         private final String atExec;
@@ -35,7 +38,7 @@ public record Denial(Reason reason, int at) {
         }
     }
 
-    static final Denial COMMAND = new Denial(Reason.COMMAND, 0);
+    static final Denial LEAST = new Denial(Reason.DATABASE, 0);
 
     /** Returns the denial to report if another selector has denied the request too. */
     Denial orWorse(Reason otherReason, int otherAt) {
@@ -46,7 +49,8 @@ public record Denial(Reason reason, int at) {
     /** The message for the user. It does not repeat the key or channel. */
     public String sentence(User user, CommandFacts command) {
         return switch (reason) {
-            case COMMAND, AUTH ->
+            case DATABASE -> "No permissions to access database";
+            case COMMAND, AUTH, TLS_CERT ->
                 "User " + user.name() + " has no permissions to run the '" + command.name() + "' command";
             case KEY -> "No permissions to access a key";
             case CHANNEL -> "No permissions to access a channel";
@@ -55,6 +59,9 @@ public record Denial(Reason reason, int at) {
 
     /** The message for an administrator. It names the key or channel. */
     public String detailedSentence(User user, CommandFacts command, byte[][] arguments) {
+        if (reason == Reason.DATABASE) {
+            return "User " + user.name() + " has no permissions to access database " + Ascii.string(arguments[at]);
+        }
         return reason == Reason.COMMAND
                 ? sentence(user, command)
                 : "User " + user.name() + " has no permissions to access the '" + Ascii.string(arguments[at]) + "' "

@@ -40,7 +40,8 @@ public final class KeyAccesses {
                 spec.categories().stream().map(Category::redisName).collect(Collectors.toSet()),
                 spec.is(Flag.NO_AUTH),
                 spec.hasRealKeys() ? finder(spec) : null,
-                spec.channelUse());
+                spec.channelUse(),
+                DatabaseUse.of(spec));
     }
 
     private static CommandFacts.KeyFinder finder(CommandSpec spec) {

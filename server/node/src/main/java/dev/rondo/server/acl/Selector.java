@@ -11,10 +11,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One set of permissions of a user: commands, keys and channels. A request may run if one selector of its user allows
- * all of it. Immutable. The permission for each command is computed in advance.
+ * One set of permissions of a user: databases, commands, keys and channels. A request may run if one selector of its
+ * user allows all of it. Immutable. The permission for each command is computed in advance.
  */
 final class Selector {
     private final boolean futureCommands;
@@ -26,6 +27,7 @@ final class Selector {
     private final List<KeyPattern> keys;
     private final boolean allChannels;
     private final List<GlobPattern> channels;
+    private final @Nullable Set<Integer> databases; // null for all
 
     Selector(SelectorRules rules) {
         futureCommands = rules.futureCommands;
@@ -38,6 +40,7 @@ final class Selector {
         keys = List.copyOf(rules.keys.values());
         allChannels = rules.allChannels;
         channels = List.copyOf(rules.channels);
+        databases = rules.databases;
     }
 
     private static boolean isFull(long[] bits) {
@@ -59,6 +62,7 @@ final class Selector {
         rules.allKeys = allKeys;
         keys.forEach(rules::add);
         rules.channels.addAll(channels);
+        rules.databases = databases;
         return rules;
     }
 
@@ -66,13 +70,14 @@ final class Selector {
 
     /** Whether every request may run. */
     boolean isUnrestricted() {
-        return allCommands && allKeys && allChannels;
+        return allCommands && allKeys && allChannels && databases == null;
     }
 
     /** Whether this selector certainly allows all that the other one does. Compares patterns as text. */
     boolean covers(Selector other) {
         return IntStream.range(0, allowed.length).allMatch(i -> (other.allowed[i] & ~allowed[i]) == 0)
                 && (allCommands || firstArguments.entrySet().containsAll(other.firstArguments.entrySet()))
+                && (databases == null || other.databases != null && databases.containsAll(other.databases))
                 && (allKeys || !other.allKeys && Set.copyOf(keys).containsAll(other.keys))
                 && (allChannels || !other.allChannels && Set.copyOf(channels).containsAll(other.channels));
     }
@@ -87,6 +92,11 @@ final class Selector {
 
     List<GlobPattern> channels() {
         return channels;
+    }
+
+    /** See {@link DatabaseUse#refusedAt}. */
+    int refusedDatabase(int selected, CommandFacts command, byte[][] arguments) {
+        return databases == null ? DatabaseUse.ALLOWED : command.databases().refusedAt(databases, selected, arguments);
     }
 
     boolean allowsCommand(CommandFacts command, byte[][] arguments) {
@@ -181,6 +191,16 @@ final class Selector {
                 : String.join(" ", channels.stream().map(c -> "&" + c).toList());
     }
 
+    /** The rule for databases: "db=0,2", or nothing if there are none. Null for all, which Redis has no rule for. */
+    @Nullable String databaseText() {
+        if (databases == null) {
+            return null;
+        }
+        return databases.isEmpty()
+                ? ""
+                : databases.stream().sorted().map(String::valueOf).collect(Collectors.joining(",", "db=", ""));
+    }
+
     /** All rules, as ACL LIST shows them. */
     @Override
     public String toString() {
@@ -199,6 +219,9 @@ final class Selector {
         parts.add(keyRules);
         parts.add(allChannels ? "" : "resetchannels");
         parts.add(channelText());
+        if (databases != null) {
+            parts.add(databases.isEmpty() ? "resetdbs" : databaseText());
+        }
         parts.add(commandText());
         parts.removeIf(String::isEmpty);
         return String.join(" ", parts);

@@ -4,6 +4,7 @@ import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rules of a selector while they are being changed. Confined to one thread.
@@ -34,6 +36,9 @@ final class SelectorRules {
     boolean allChannels;
     final Set<GlobPattern> channels = new LinkedHashSet<>();
 
+    /** Null for all databases. The set never changes. */
+    @Nullable Set<Integer> databases;
+
     SelectorRules(boolean allChannels) {
         this.allChannels = allChannels;
     }
@@ -48,6 +53,7 @@ final class SelectorRules {
     void reset(boolean newAllChannels) {
         setKeys(false);
         setChannels(newAllChannels);
+        databases = null;
         setCommands(false);
     }
 
@@ -61,6 +67,8 @@ final class SelectorRules {
             case "resetchannels" -> setChannels(false);
             case "allcommands", "+@all" -> setCommands(true);
             case "nocommands", "-@all" -> setCommands(false);
+            case "alldbs" -> databases = null;
+            case "resetdbs" -> databases = Set.of();
             default -> applyPrefixed(word, rule, catalog);
         }
     }
@@ -73,8 +81,12 @@ final class SelectorRules {
             addKeys(Ascii.string(rule));
         } else if (kind == '&') {
             addChannels(Ascii.string(rule).substring(1));
+        } else if (word.regionMatches(true, 0, "db=", 0, 3)) {
+            databases = numbers(word.substring(3));
         } else if (kind != '+' && kind != '-') {
             throw RuleException.syntax();
+        } else if (catalog.isOnlyInOtherServers(operand)) {
+            note(operand, allow);
         } else if (operand.startsWith("@")) {
             changeCategory(operand, allow, catalog);
         } else if (allow && operand.indexOf('|') >= 0) {
@@ -84,6 +96,21 @@ final class SelectorRules {
             changeCommand(command, allow, catalog);
             note(command.name(), allow);
         }
+    }
+
+    private static Set<Integer> numbers(String list) throws RuleException {
+        Set<Integer> numbers = new HashSet<>();
+        for (String word : list.split(",", -1)) {
+            if (!word.matches("-?[0-9]{1,18}")) {
+                throw RuleException.syntax();
+            }
+            long number = Long.parseLong(word);
+            if (number < 0 || number > Integer.MAX_VALUE) {
+                throw new RuleException("The provided database ID is out of range");
+            }
+            numbers.add((int) number);
+        }
+        return numbers;
     }
 
     // ---- keys and channels ----

@@ -119,14 +119,20 @@ public final class User {
     }
 
     /** Returns the reason why this user may not run a request, or null if it may. */
-    public @Nullable Denial check(CommandFacts command, byte[][] arguments) {
+    public @Nullable Denial check(int database, CommandFacts command, byte[][] arguments) {
         if (unrestricted) {
             return null;
         }
         KeyAccess[] keys = null;
-        Denial worst = Denial.COMMAND;
+        Denial worst = Denial.LEAST;
         for (Selector selector : selectors) {
+            int refusedDatabase = selector.refusedDatabase(database, command, arguments);
+            if (refusedDatabase >= 0) {
+                worst = worst.orWorse(Denial.Reason.DATABASE, refusedDatabase);
+                continue;
+            }
             if (!selector.allowsCommand(command, arguments)) {
+                worst = worst.orWorse(Denial.Reason.COMMAND, 0);
                 continue;
             }
             CommandFacts.KeyFinder finder = command.keys();
@@ -148,13 +154,14 @@ public final class User {
     }
 
     /** Whether this user may run a request that reads further keys, which its arguments do not name. */
-    public boolean mayReadAnyKeyWith(CommandFacts command, byte[][] arguments) {
+    public boolean mayReadAnyKeyWith(int database, CommandFacts command, byte[][] arguments) {
         if (unrestricted) {
             return true;
         }
         for (Selector selector : selectors) {
             CommandFacts.KeyFinder finder = command.keys();
             boolean allowed = selector.mayReadAnyKey()
+                    && selector.refusedDatabase(database, command, arguments) < 0
                     && selector.allowsCommand(command, arguments)
                     && (finder == null || selector.refusedKey(finder.find(arguments), arguments) < 0)
                     && selector.refusedChannel(command.channels(), arguments) < 0;
@@ -184,13 +191,14 @@ public final class User {
 
     // ---- description ----
 
-    /** One set of permissions as text, in the format of ACL GETUSER. */
-    public record Permissions(String commands, String keys, String channels) {}
+    /** One set of permissions as text, in the format of ACL GETUSER. {@code databases} is null for all. */
+    public record Permissions(String commands, String keys, String channels, @Nullable String databases) {}
 
     /** The user's own permissions, followed by those of each further selector. */
     public List<Permissions> permissions() {
         return selectors.stream()
-                .map(selector -> new Permissions(selector.commandText(), selector.keyText(), selector.channelText()))
+                .map(selector -> new Permissions(
+                        selector.commandText(), selector.keyText(), selector.channelText(), selector.databaseText()))
                 .toList();
     }
 

@@ -173,7 +173,10 @@ final class NodeAssembly {
 
         DataTypes types = new DataTypes(hooks.types());
         Databases databases = isSharded()
-                ? Databases.sharded(config.get(Config.DATABASES), types, this::isUpgraded)
+                ? Databases.sharded(
+                        Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)),
+                        types,
+                        this::isUpgraded)
                 : new Databases(config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
@@ -210,7 +213,7 @@ final class NodeAssembly {
         node.set(newNode(databases, parts, users, clients, observers));
         this.listener = new Listener(listenerSettings(), this::newHandler, network);
         rollback.add(listener, Listener::close);
-        tls.apply(config, listener);
+        tls.apply(config, listener, housekeeping);
         this.nodeInfo = new NodeInfo(this::node, config, network, broker, watchdog, listener::port);
         nodeInfo.addTo(info, text -> primaryRole.writeInfo(text, 0, List.of(), false));
         if (cluster != null) {
@@ -353,6 +356,7 @@ final class NodeAssembly {
         CommitMode commitMode = hooks.commits().apply(commitMode());
         CommandTable table = new CommandTable(commands(parts));
         AccessControl access = new AccessControl(users, table, config);
+        clients.whenOpened(access::logInByCertificate);
         return new Node(
                 table,
                 databases,

@@ -128,7 +128,7 @@ final class PeriodicTasks {
 
     /** Active expiry runs hz times a second, and takes at most a quarter of the time. */
     private void expire(Expirer expirer) {
-        if (activeExpiry.get()) {
+        if (activeExpiry.get() && !config.get(Config.IMPORT_MODE)) {
             long budgetNs = TimeUnit.MILLISECONDS.toNanos(expiryPeriodMs()) / 4;
             long beganNs = System.nanoTime();
             expirer.run(budgetNs);

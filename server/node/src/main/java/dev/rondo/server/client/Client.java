@@ -68,6 +68,8 @@ public final class Client implements Caller, Receiver {
     private boolean isAtReplicaPort; // set once, before the first request
     private boolean noEvict;
     private boolean noTouch;
+    private boolean isImportSource;
+    private boolean followsRedirects;
     private boolean isLocal;
     private Replies replies = Replies.ON;
     private volatile @Nullable Blocked blocked;
@@ -204,6 +206,11 @@ public final class Client implements Caller, Receiver {
     @Override
     public void database(int number) {
         database = number;
+    }
+
+    /** In a transaction, a queued SELECT counts. */
+    public int databaseOfNextCommand() {
+        return transaction.selectedDatabase() < 0 ? database : transaction.selectedDatabase();
     }
 
     public long lastRequestMs() {
@@ -417,6 +424,24 @@ public final class Client implements Caller, Receiver {
 
     public void noTouch(boolean yes) {
         noTouch = yes;
+    }
+
+    @Override
+    public boolean isImportSource() {
+        return isImportSource;
+    }
+
+    public void importSource(boolean yes) {
+        isImportSource = yes;
+    }
+
+    /** Whether the client has sent CLIENT CAPA redirect. */
+    public boolean followsRedirects() {
+        return followsRedirects;
+    }
+
+    public void followsRedirects(boolean yes) {
+        followsRedirects = yes;
     }
 
     public Replies replies() {

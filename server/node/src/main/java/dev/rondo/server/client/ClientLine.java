@@ -10,7 +10,7 @@ public final class ClientLine {
     private ClientLine() {}
 
     /**
-     * Writes the fields of Redis 7.2 in the same order. Reply buffers count as 0, because Rondo shares them between
+     * Writes the fields of Redis 8.8 in the same order. Reply buffers count as 0, because Rondo shares them between
      * clients. As in Redis, {@code events} contains "r" even for a blocked client.
      */
     public static String of(Client client, long nowMs) {
@@ -26,6 +26,7 @@ public final class ClientLine {
         Connection connection = client.connection();
         Transaction transaction = client.transaction();
         CommandSpec last = client.lastCommand();
+        Connection.Traffic traffic = connection.traffic();
         long outputBytes = connection.pendingOutputBytes();
         long inputBytes = connection.pendingInputBytes();
         return "id=" + client.id()
@@ -41,10 +42,12 @@ public final class ClientLine {
                 + " psub=" + client.patterns()
                 + " ssub=" + client.shardChannels()
                 + " multi=" + client.queuedCommands()
+                + " watch=" + transaction.watchCount()
                 + " qbuf=" + inputBytes
                 + " qbuf-free=0 argv-mem=0 multi-mem=" + transaction.bytes()
                 + " rbs=0 rbp=0 obl=0 oll=" + connection.pendingOutputPieces()
                 + " omem=" + outputBytes
+                + " omem-shared=0 omem-unshared=" + outputBytes
                 + " tot-mem=" + client.memoryBytes()
                 + " events=" + (connection.isServed() ? "r" : "") + (outputBytes > 0 ? "w" : "")
                 + " cmd=" + (last == null ? "NULL" : last.fullName())
@@ -52,7 +55,14 @@ public final class ClientLine {
                 + " redir=" + redirect(client)
                 + " resp=" + client.protocol()
                 + " lib-name=" + shown(client.libraryName())
-                + " lib-ver=" + shown(client.libraryVersion());
+                + " lib-ver=" + shown(client.libraryVersion())
+                + " io-thread=" + connection.loopIndex()
+                + " tot-net-in=" + traffic.receivedBytes()
+                + " tot-net-out=" + traffic.sentBytes()
+                + " tot-cmds=" + traffic.requests()
+                + " read-events=" + traffic.reads()
+                + " avg-pipeline-len-sum=" + traffic.requests()
+                + " avg-pipeline-len-cnt=" + traffic.batches();
     }
 
     /** Cuts a name that a client has chosen. Lists copy it, and logs keep it after the client has gone. */
@@ -69,7 +79,8 @@ public final class ClientLine {
         return cache == null ? -1 : cache.redirection();
     }
 
-    private static String flags(Client client) {
+    /** The letters of the field "flags". */
+    public static String flags(Client client) {
         StringBuilder flags = new StringBuilder();
         flag(flags, client.isMonitor(), 'O');
         flag(flags, client.isReplica(), 'S');
@@ -82,6 +93,7 @@ public final class ClientLine {
         flag(flags, client.isReadOnly(), 'r');
         flag(flags, client.isNoEvict(), 'e');
         flag(flags, client.isNoTouch(), 'T');
+        flag(flags, client.isImportSource(), 'I');
         return flags.isEmpty() ? "N" : flags.toString();
     }
 

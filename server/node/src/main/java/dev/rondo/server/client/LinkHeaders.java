@@ -43,6 +43,7 @@ public final class LinkHeaders {
     private static final int FLAGS = 4;
     private static final byte LOCAL = 'L';
     private static final byte NO_TOUCH = 'T';
+    private static final byte IMPORT_SOURCE = 'I';
     private static final byte UNSET = '-';
 
     private final Set<Long> endedTurns = new LinkedHashSet<>();
@@ -58,7 +59,11 @@ public final class LinkHeaders {
 
     /** The encoded header that names a client of the gateway. */
     public static byte[] from(Client client, long turn) {
-        byte[] flags = {client.isFromThisHost() ? LOCAL : UNSET, client.isNoTouch() ? NO_TOUCH : UNSET};
+        byte[] flags = {
+            client.isFromThisHost() ? LOCAL : UNSET,
+            client.isNoTouch() ? NO_TOUCH : UNSET,
+            client.isImportSource() ? IMPORT_SOURCE : UNSET
+        };
         String name = client.name().substring(0, Math.min(client.name().length(), MAX_NAME_BYTES));
         return encode(FROM, Ascii.decimal(turn), Ascii.bytes(client.originAddress()), Ascii.bytes(name), flags);
     }
@@ -111,6 +116,7 @@ public final class LinkHeaders {
         headers.isTurnOver = !headers.endedTurns.isEmpty() && headers.endedTurns.contains(headers.turn());
         link.database(0);
         link.noTouch(headers.has(NO_TOUCH));
+        link.importSource(headers.has(IMPORT_SOURCE));
         if (link.isWatching() || link.isInTransaction()) {
             link.transaction().close();
         }

@@ -51,6 +51,7 @@ public final class Transaction implements KeyWatcher {
     private volatile boolean touched;
     private long queuedBytes;
     private long argumentBytes;
+    private int selectedDatabase = -1;
 
     /** @param whenResized called after each change of {@link #bytes} */
     public Transaction(Runnable whenResized) {
@@ -76,6 +77,10 @@ public final class Transaction implements KeyWatcher {
 
     /** Queues a command for EXEC. Does nothing if EXEC is certain to fail. */
     public void queue(CommandSpec spec, byte[][] arguments) {
+        if (spec.is(Flag.SELECTS_DATABASE)) {
+            Long number = Arguments.longOrNull(arguments[1]);
+            selectedDatabase = number == null ? selectedDatabase : number.intValue();
+        }
         if (broken || touched) {
             return;
         }
@@ -119,6 +124,11 @@ public final class Transaction implements KeyWatcher {
     /** The slots of the {@link #keys}, each once, in the same order. */
     public List<Integer> slots() {
         return keys().stream().map(KeySlot::of).distinct().toList();
+    }
+
+    /** The database of the last queued SELECT; negative if there is none. */
+    int selectedDatabase() {
+        return selectedDatabase;
     }
 
     /** The size of the arguments of all queued commands. */
@@ -167,6 +177,7 @@ public final class Transaction implements KeyWatcher {
         queue = new ArrayList<>();
         resize(0, watchedBytes);
         argumentBytes = 0;
+        selectedDatabase = -1;
         open = false;
         broken = false;
         grows = false;
@@ -216,6 +227,10 @@ public final class Transaction implements KeyWatcher {
         }
         resize(queuedBytes, 0);
         touched = false;
+    }
+
+    int watchCount() {
+        return watched.size() + versions.size();
     }
 
     public boolean isWatching() {

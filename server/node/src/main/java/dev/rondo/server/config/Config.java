@@ -11,6 +11,7 @@ import static dev.rondo.server.config.ValueParsers.fraction;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.integerWithin;
 import static dev.rondo.server.config.ValueParsers.string;
+import static dev.rondo.server.config.ValueParsers.withSynonym;
 import static dev.rondo.server.config.ValueParsers.words;
 import static dev.rondo.server.config.ValueParsers.yesNo;
 import static java.util.Objects.requireNonNull;
@@ -82,7 +83,8 @@ public final class Config {
     public static final Directive<String> LOG_FILE = add(atStart("logfile", "", string()));
 
     /** {@code text}, or {@code json} for one object in each line. */
-    public static final Directive<String> LOG_FORMAT = add(atStart("log-format", "text", choice("text", "json")));
+    public static final Directive<String> LOG_FORMAT =
+            add(atStart("log-format", "text", withSynonym(choice("text", "json"), "legacy", "text")));
 
     /** {@code debug}, {@code verbose}, {@code notice}, {@code warning} or {@code nothing}. */
     public static final Directive<String> LOG_LEVEL =
@@ -98,6 +100,10 @@ public final class Config {
     /** The number of databases that clients can select. */
     public static final Directive<Integer> DATABASES =
             add(atStart("databases", 16, integer(1, StoredKey.MAX_DATABASES)));
+
+    /** A sharded cluster has so many databases, if that is more than {@code databases}. */
+    public static final Directive<Integer> CLUSTER_DATABASES =
+            add(atStart("cluster-databases", 1, integer(1, StoredKey.MAX_DATABASES)));
 
     // ---- clients ----
 
@@ -158,6 +164,10 @@ public final class Config {
     /** Whether clients need a certificate: {@code yes}, {@code no} or {@code optional}. */
     public static final Directive<String> TLS_AUTH_CLIENTS =
             add(tls("tls-auth-clients", "yes", choice("no", "yes", "optional")));
+
+    /** The field of a client's certificate that names its user: {@code CN}, {@code URI} or {@code off}. */
+    public static final Directive<String> TLS_AUTH_CLIENTS_USER =
+            add(tls("tls-auth-clients-user", "off", choice("CN", "URI", "off")));
     /** {@code TLSv1.2}, {@code TLSv1.3} or both; empty = those that the JVM regards as secure. */
     public static final Directive<String> TLS_PROTOCOLS = add(tls("tls-protocols", "", string()));
     /** Cipher suites up to TLS 1.2, in the form of OpenSSL; empty = those with forward secrecy. */
@@ -176,6 +186,10 @@ public final class Config {
     /** Seconds for which a session is cached. */
     public static final Directive<Integer> TLS_SESSION_CACHE_TIMEOUT =
             add(tls("tls-session-cache-timeout", 300, integer(0, MOST)));
+
+    /** Seconds between checks for renewed keys and certificates; 0 = never. */
+    public static final Directive<Integer> TLS_RELOAD_INTERVAL =
+            add(ofNode("tls-auto-reload-interval", 0, integer(0, MOST)));
     /** Whether MIGRATE and the console use TLS at ports for clients. A cluster then needs {@code cluster-secret}. */
     public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
     /** Whether REPLICAOF connects with TLS. */
@@ -198,10 +212,10 @@ public final class Config {
     public static final Directive<String> REQUIRE_PASS_FILE = add(atStart("requirepass-file", "", string()));
     /** The user with which REPLICAOF logs in; empty = the default user. */
     public static final Directive<String> MASTER_USER =
-            add(live("masteruser", "", string()).with(Trait.SECRET));
+            add(live("masteruser", "", string()).alias("primaryuser").with(Trait.SECRET));
     /** The password with which REPLICAOF logs in. */
     public static final Directive<String> MASTER_AUTH =
-            add(live("masterauth", "", string()).with(Trait.SECRET));
+            add(live("masterauth", "", string()).alias("primaryauth").with(Trait.SECRET));
     /** The file of users, relative to {@code dir}. */
     public static final Directive<String> ACL_FILE = add(atStart("aclfile", "", string()));
     /** The channels of new users: {@code allchannels} or {@code resetchannels}. */
@@ -235,6 +249,13 @@ public final class Config {
     /** Maximum entries of SLOWLOG. */
     public static final Directive<Long> SLOWLOG_MAX_LEN =
             add(live("slowlog-max-len", 128L, count(0)).alias("commandlog-slow-execution-max-len"));
+
+    /** How many arguments of a command SLOWLOG and COMMANDLOG keep. */
+    public static final Directive<Integer> SLOWLOG_MAX_ARGUMENTS =
+            add(live("slowlog-entry-max-argc", 32, integer(2, MOST)));
+
+    /** How many bytes of an argument they keep. */
+    public static final Directive<Long> SLOWLOG_MAX_BYTES = add(live("slowlog-entry-max-string-len", 128L, count(1)));
     /** Bytes from which COMMANDLOG records a request; -1 = never. */
     public static final Directive<Long> LARGE_REQUEST_BYTES =
             add(live("commandlog-request-larger-than", 1L << 20, count(-1)));
@@ -250,7 +271,8 @@ public final class Config {
     public static final Directive<Long> LARGE_REPLY_MAX_LEN =
             add(live("commandlog-large-reply-max-len", 128L, count(0)));
     /** Measure the load of each slot for CLUSTER SLOT-STATS. */
-    public static final Directive<Boolean> SLOT_STATS = add(live("cluster-slot-stats-enabled", false, yesNo()));
+    public static final Directive<Boolean> SLOT_STATS =
+            add(live("cluster-slot-stats-enabled", false, withSynonym(yesNo(), "((cpu|net|mem) ?){1,3}", "yes")));
 
     /** Milliseconds from which LATENCY records an event; 0 = never. */
     public static final Directive<Long> LATENCY_THRESHOLD_MS = add(live("latency-monitor-threshold", 0L, count(0)));
@@ -314,6 +336,14 @@ public final class Config {
     /** The announced {@code tls-port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_TLS_PORT =
             add(atStart("cluster-announce-tls-port", 0, integer(0, 65_535)));
+
+    /** Overrides {@code cluster-announce-port}, as in Valkey. */
+    public static final Directive<Integer> ANNOUNCE_CLIENT_PORT =
+            add(atStart("cluster-announce-client-port", 0, integer(0, 65_535)));
+
+    /** Overrides {@code cluster-announce-tls-port}, as in Valkey. */
+    public static final Directive<Integer> ANNOUNCE_CLIENT_TLS_PORT =
+            add(atStart("cluster-announce-client-tls-port", 0, integer(0, 65_535)));
     /** The announced {@code replica-port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_REPLICA_PORT =
             add(atStart("cluster-announce-replica-port", 0, integer(0, 65_535)));
@@ -375,7 +405,7 @@ public final class Config {
     /** Maximum for all client buffers, in bytes or percent of {@code maxmemory}; 0 = half of the heap. */
     public static final Directive<Long> MAX_MEMORY_CLIENTS = add(ofNode("maxmemory-clients", 0L, bytesOrPercentage()));
 
-    /** Which keys to evict: one of the eight policies of Redis 7.2, or {@code allkeys-s3fifo}. */
+    /** Which keys to evict: one of the ten policies of Redis, or {@code allkeys-s3fifo}. */
     public static final Directive<String> MAX_MEMORY_POLICY = add(live(
             "maxmemory-policy",
             "noeviction",
@@ -384,9 +414,11 @@ public final class Config {
                     "volatile-lfu",
                     "volatile-random",
                     "volatile-ttl",
+                    "volatile-lrm",
                     "allkeys-lru",
                     "allkeys-lfu",
                     "allkeys-random",
+                    "allkeys-lrm",
                     "allkeys-s3fifo",
                     "noeviction")));
     /** Keys compared for each eviction; at most 64 apply. */
@@ -398,6 +430,9 @@ public final class Config {
     public static final Directive<Integer> LFU_LOG_FACTOR = add(live("lfu-log-factor", 10, integer(0, MOST)));
     /** Idle minutes that lower an LFU counter by one. */
     public static final Directive<Integer> LFU_DECAY_TIME = add(live("lfu-decay-time", 1, integer(0, MOST)));
+
+    /** For tools that copy a live server: evict nothing, and keep expired keys for CLIENT IMPORT-SOURCE. */
+    public static final Directive<Boolean> IMPORT_MODE = add(live("import-mode", false, yesNo()));
 
     // ---- persistence ----
 
@@ -614,6 +649,10 @@ public final class Config {
      */
     public Config set(String name, String value) throws ConfigException {
         Directive<?> directive = find(name);
+        if (directive == null && ModuleLines.includes(name)) {
+            effectless.addAll(ModuleLines.ignoredParts(name, value));
+            return this;
+        }
         if (directive == null) {
             throw new ConfigException("there is no such directive");
         }
@@ -759,6 +798,13 @@ public final class Config {
      */
     public void prepareTls(Preparation preparation) {
         tls = preparation;
+    }
+
+    /** Reads the files for TLS again. Waits for the disk. */
+    public void reloadTls() throws ConfigException {
+        synchronized (tlsLock) {
+            tls.prepare(this).run();
+        }
     }
 
     /** Adds an action that runs after each change at run time, on the thread that made the change. */

@@ -70,7 +70,11 @@ final class ConfigFile {
             places.computeIfAbsent(directive == null ? USER : directive.name(), key -> new ArrayDeque<>())
                     .add(lines.size());
         }
-        boolean isKnown = directive != null || name.isEmpty() || name.equals(USER) || name.equals(INCLUDE);
+        boolean isKnown = directive != null
+                || name.isEmpty()
+                || name.equals(USER)
+                || name.equals(INCLUDE)
+                || ModuleLines.includes(name);
         lines.add(isKnown ? line : "# ??? " + line);
     }
 

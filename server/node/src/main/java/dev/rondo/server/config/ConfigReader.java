@@ -20,16 +20,18 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigReader {
     /** Maximum depth of includes, since files may include one another endlessly. */
     private static final int MAX_INCLUDED = 16;
-    /** Directives of earlier versions, which Redis accepts and ignores. */
-    private static final Set<String> FORMER =
-            Set.of("list-max-ziplist-entries", "list-max-ziplist-value", "lua-replicate-commands");
+    /** Directives of earlier versions, which are accepted and ignored. */
+    private static final Set<String> FORMER = Set.of(
+            "list-max-ziplist-entries",
+            "list-max-ziplist-value",
+            "lua-replicate-commands",
+            "gopher-enabled",
+            "events-per-io-thread");
     /** Directives of redis-server that Rondo refuses, with the reasons. */
     private static final Map<String, String> REFUSED = Map.of(
             "rename-command",
             "commands keep their names here; take a command away from a user instead, with a rule such as -config in"
                     + " a line 'user default ...'",
-            "loadmodule",
-            "Rondo has no modules; leave it out",
             "sentinel",
             "a Rondo cluster replaces dead nodes by itself; leave it out, and name other nodes with join"
                     + " (for clients of Sentinel, see sentinel-port)");

@@ -9,6 +9,7 @@ import static dev.rondo.server.config.ValueParsers.count;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.octal;
 import static dev.rondo.server.config.ValueParsers.string;
+import static dev.rondo.server.config.ValueParsers.withSynonym;
 import static dev.rondo.server.config.ValueParsers.words;
 import static dev.rondo.server.config.ValueParsers.yesNo;
 
@@ -34,12 +35,23 @@ final class StockDirectives {
             "leave it out; name other nodes with join, or follow a Redis with the command REPLICAOF";
     private static final String ALWAYS_ORDERLY =
             "a node that is told to stop always hands over its slots first; leave it out, and see leave-timeout";
+    private static final String ONE_ADDRESS =
+            "Rondo announces one address; leave it out, and name it with cluster-announce-ip";
 
     private StockDirectives() {}
 
     static List<Directive<?>> all() {
         List<Directive<?>> all = new ArrayList<>();
-        List.of(process(), memory(), snapshots(), appendOnlyFile(), replication(), cluster(), tls())
+        List.of(
+                        process(),
+                        memory(),
+                        snapshots(),
+                        appendOnlyFile(),
+                        replication(),
+                        cluster(),
+                        tls(),
+                        ofRedis8(),
+                        ofValkey())
                 .forEach(all::addAll);
         return all;
     }
@@ -70,10 +82,16 @@ final class StockDirectives {
                 withoutEffect("set-proc-title", true, yesNo()).with(Trait.IMMUTABLE),
                 withoutEffect("proc-title-template", "{title} {listen-addr} {server-mode}", string()),
                 withoutEffect("locale-collate", "", string()),
-                withoutEffect("server_cpulist", "", string()).with(Trait.IMMUTABLE),
-                withoutEffect("bio_cpulist", "", string()).with(Trait.IMMUTABLE),
-                withoutEffect("aof_rewrite_cpulist", "", string()).with(Trait.IMMUTABLE),
-                withoutEffect("bgsave_cpulist", "", string()).with(Trait.IMMUTABLE),
+                withoutEffect("server_cpulist", "", string())
+                        .alias("server-cpulist")
+                        .with(Trait.IMMUTABLE),
+                withoutEffect("bio_cpulist", "", string()).alias("bio-cpulist").with(Trait.IMMUTABLE),
+                withoutEffect("aof_rewrite_cpulist", "", string())
+                        .alias("aof-rewrite-cpulist")
+                        .with(Trait.IMMUTABLE),
+                withoutEffect("bgsave_cpulist", "", string())
+                        .alias("bgsave-cpulist")
+                        .with(Trait.IMMUTABLE),
                 withoutEffect("oom-score-adj", "no", choice("no", "yes", "relative", "absolute")),
                 withoutEffect(
                         "oom-score-adj-values",
@@ -98,7 +116,7 @@ final class StockDirectives {
     }
 
     private static ValueParser<String> signalOptions() {
-        return choices("default", "save", "nosave", "now", "force");
+        return withSynonym(choices("default", "save", "nosave", "now", "force"), "failover", "default");
     }
 
     private static List<Directive<?>> memory() {
@@ -169,7 +187,13 @@ final class StockDirectives {
                 withoutEffect("repl-diskless-sync", true, yesNo()),
                 withoutEffect("repl-diskless-sync-delay", 5, integer(0, MOST)),
                 withoutEffect("repl-diskless-sync-max-replicas", 0, integer(0, MOST)),
-                withoutEffect("repl-diskless-load", "disabled", choice("disabled", "on-empty-db", "swapdb")));
+                withoutEffect(
+                        "repl-diskless-load",
+                        "disabled",
+                        withSynonym(
+                                choice("disabled", "on-empty-db", "swapdb", "flushdb"),
+                                "flush-before-load",
+                                "flushdb")));
     }
 
     private static List<Directive<?>> cluster() {
@@ -185,16 +209,12 @@ final class StockDirectives {
                                 yesNo(),
                                 "replicas always take over by themselves; leave it out")
                         .alias("cluster-slave-no-failover"),
-                fixed(
-                        "cluster-announce-hostname",
-                        "",
-                        string(),
-                        "Rondo announces one address; leave it out, and name it with cluster-announce-ip"),
+                fixed("cluster-announce-hostname", "", string(), ONE_ADDRESS),
                 fixed(
                         "cluster-preferred-endpoint-type",
                         "ip",
                         choice("ip", "hostname", "unknown-endpoint"),
-                        "Rondo announces one address; leave it out, and name it with cluster-announce-ip"),
+                        ONE_ADDRESS),
                 withoutEffect("cluster-announce-human-nodename", "", string()),
                 withoutEffect("cluster-config-file", "nodes.conf", string()).with(Trait.IMMUTABLE),
                 withoutEffect("cluster-ping-interval", 0L, count(0)).with(Trait.HIDDEN),
@@ -210,5 +230,73 @@ final class StockDirectives {
     /** The directives for TLS that Rondo does not follow. */
     private static List<Directive<?>> tls() {
         return List.of(withoutEffect("tls-dh-params-file", "", string()));
+    }
+
+    private static List<Directive<?>> ofRedis8() {
+        return List.of(
+                fixed(
+                                "lua-enable-deprecated-api",
+                                false,
+                                yesNo(),
+                                "scripts have no getfenv, setfenv or newproxy; leave it out")
+                        .alias("lua-enable-insecure-api")
+                        .with(Trait.HIDDEN),
+                withoutEffect("aof-load-corrupt-tail-max-size", 0L, count(0)),
+                withoutEffect("array-slice-size", 4096, integer(256, 65_536)),
+                withoutEffect("array-sparse-kmax", 10, integer(0, 256)),
+                withoutEffect("array-sparse-kmin", 5, integer(0, 256)),
+                withoutEffect("cluster-compatibility-sample-ratio", 0, integer(0, 100)),
+                withoutEffect("cluster-slot-migration-handoff-max-lag-bytes", 1L << 20, bytes(0, Long.MAX_VALUE)),
+                withoutEffect("cluster-slot-migration-max-archived-tasks", 32, integer(1, MOST))
+                        .with(Trait.HIDDEN),
+                withoutEffect("cluster-slot-migration-sync-buffer-drain-timeout", 60_000L, count(0))
+                        .with(Trait.HIDDEN),
+                withoutEffect("cluster-slot-migration-write-pause-timeout", 10_000L, count(0)),
+                withoutEffect("hide-user-data-from-log", false, yesNo()),
+                withoutEffect("key-memory-histograms", false, yesNo()),
+                withoutEffect("lazyexpire-nested-arbitrary-keys", true, yesNo()).with(Trait.HIDDEN),
+                withoutEffect("lookahead", 16, integer(1, MOST)),
+                withoutEffect("max-new-connections-per-cycle", 10, integer(1, 1000)),
+                withoutEffect("max-new-tls-connections-per-cycle", 1, integer(1, 1000)),
+                withoutEffect("prefetch-batch-max-size", 16, integer(0, 128)).with(Trait.HIDDEN),
+                withoutEffect("repl-rdb-channel", true, yesNo()).with(Trait.HIDDEN),
+                withoutEffect("replica-full-sync-buffer-limit", 0L, bytes(0, Long.MAX_VALUE)),
+                withoutEffect("vset-force-single-threaded-execution", false, yesNo()));
+    }
+
+    private static List<Directive<?>> ofValkey() {
+        return List.of(
+                fixed("cluster-announce-client-ipv4", "", string(), ONE_ADDRESS),
+                fixed("cluster-announce-client-ipv6", "", string(), ONE_ADDRESS),
+                fixed("rdma-port", 0, integer(0, 65_535), "Rondo listens on TCP only; leave it out"),
+                withoutEffect("active-defrag-cycle-us", 500, integer(0, 100_000)),
+                withoutEffect("cluster-blacklist-ttl", 60L, count(0)),
+                withoutEffect("cluster-config-save-behavior", "sync", choice("sync", "best-effort")),
+                withoutEffect("cluster-manual-failover-timeout", 5000, integer(1, MOST)),
+                withoutEffect("cluster-message-gossip-perc", 10, integer(1, 100))
+                        .with(Trait.HIDDEN),
+                withoutEffect("cluster-slot-migration-log-max-len", 1000L, count(0)),
+                withoutEffect("debug-context", "", string()).with(Trait.HIDDEN),
+                withoutEffect("dual-channel-replication-enabled", false, yesNo()),
+                withoutEffect("enable-debug-assert", false, yesNo()).with(Trait.HIDDEN),
+                withoutEffect("extended-redis-compatibility", false, yesNo()),
+                withoutEffect("hash-seed", "", string()).with(Trait.IMMUTABLE),
+                withoutEffect("io-threads-always-active", false, yesNo()).with(Trait.HIDDEN),
+                withoutEffect("log-timestamp-format", "legacy", choice("legacy", "iso8601", "milliseconds")),
+                withoutEffect("min-io-threads-avoid-copy-reply", 7, integer(0, MOST))
+                        .with(Trait.HIDDEN),
+                withoutEffect("min-string-size-avoid-copy-reply", 16_384, integer(0, MOST))
+                        .with(Trait.HIDDEN),
+                withoutEffect("min-string-size-avoid-copy-reply-threaded", 65_536, integer(0, MOST))
+                        .with(Trait.HIDDEN),
+                withoutEffect("mptcp", false, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect("rdb-version-check", "strict", choice("strict", "relaxed")),
+                withoutEffect("rdma-bind", "", words(any -> true, "")),
+                withoutEffect("rdma-completion-vector", -1, integer(-1, MOST)).with(Trait.IMMUTABLE),
+                withoutEffect("rdma-rx-size", 1L << 20, bytes(0, MOST)).with(Trait.IMMUTABLE),
+                withoutEffect("repl-mptcp", false, yesNo()).with(Trait.IMMUTABLE),
+                withoutEffect(
+                        "slot-migration-max-failover-repl-bytes", 0L, withSynonym(bytes(0, Long.MAX_VALUE), "-1", "0")),
+                withoutEffect("unixsocketgroup", "", string()).with(Trait.IMMUTABLE));
     }
 }

@@ -108,11 +108,31 @@ final class ValueParsers {
     }
 
     private static String chosen(String text, List<String> allowed) throws ConfigException {
-        String word = text.toLowerCase(Locale.ROOT);
-        if (!allowed.contains(word)) {
-            throw new ConfigException("argument(s) must be one of the following: " + String.join(", ", allowed));
-        }
-        return word;
+        return allowed.stream()
+                .filter(text::equalsIgnoreCase)
+                .findFirst()
+                .orElseThrow(() ->
+                        new ConfigException("argument(s) must be one of the following: " + String.join(", ", allowed)));
+    }
+
+    /** Reads the texts that match a pattern as another text. Such a synonym may have several words. */
+    static <T> ValueParser<T> withSynonym(ValueParser<T> parser, String pattern, String meaning) {
+        return new ValueParser<>() {
+            @Override
+            public T parse(String text, T present) throws ConfigException {
+                return parser.parse(text.toLowerCase(Locale.ROOT).matches(pattern) ? meaning : text, present);
+            }
+
+            @Override
+            public String format(T value) {
+                return parser.format(value);
+            }
+
+            @Override
+            public boolean takesSeveralWords() {
+                return parser.takesSeveralWords() || pattern.contains(" ");
+            }
+        };
     }
 
     static ValueParser<Boolean> yesNo() {

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Logins {
     private static final byte[] AUTH = Ascii.bytes("AUTH");
+    private static final byte[] RESET = Ascii.bytes("RESET");
     private static final byte[] RONDO = Ascii.bytes("RONDO");
     private static final byte[] LOCAL = Ascii.bytes("LOCAL");
     private static final byte[] LINK = Ascii.bytes("LINK");
@@ -66,8 +67,9 @@ final class Logins {
 
     /** @param login null for the user of clients that don't log in */
     Handshake handshake(@Nullable Login login, NodeAddress node) {
-        if (login == null) {
-            return asClient(node, List.of());
+        if (login == null) { // RESET ends a login by this node's certificate
+            byte[][] reset = {RESET};
+            return asClient(node, node.endpoint().tls() == null ? List.of() : List.<byte[][]>of(reset));
         }
         ChannelOpener transport = node.transport();
         if (transport == null || !isProven(login)) {

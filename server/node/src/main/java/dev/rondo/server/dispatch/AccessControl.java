@@ -21,6 +21,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Invocation;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.resp.Ascii;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,31 +82,65 @@ public final class AccessControl implements Invocation.KeyReadRule {
                     call.nowMs());
             throw new CommandException(WRONG_PASS);
         }
+        if (!enter(client, account)) {
+            throw new CommandException(WRONG_PASS);
+        }
+    }
+
+    private boolean enter(Client client, Account account) {
         client.account(account);
         if (account.isDeleted()) { // just deleted: ACL DELUSER has not seen this client, so it won't disconnect it
             logOut(client);
-            throw new CommandException(WRONG_PASS);
+            return false;
         }
         client.authenticated(true);
+        return true;
+    }
+
+    /** Logs a new client in as the first enabled user that its certificate names (tls-auth-clients-user). */
+    public void logInByCertificate(Client client) {
+        List<String> names = client.connection().certificateNames();
+        if (names.isEmpty()) {
+            return;
+        }
+        for (String name : names) {
+            Account account = users.find(name);
+            if (account != null && account.user().isEnabled() && enter(client, account)) {
+                return;
+            }
+        }
+        long nowMs = client.connectedAtMs();
+        log.add(
+                Denial.Reason.TLS_CERT,
+                context(client),
+                new byte[0],
+                names.get(0),
+                ClientLine.ofOrigin(client, nowMs),
+                nowMs);
     }
 
     // ---- permissions ----
 
-    /** Whether a user may run a request, by its command, keys and channels. Logs nothing. */
-    public boolean mayRun(User user, CommandSpec spec, byte[][] arguments) {
-        return denial(user, spec, arguments) == null;
+    /** Whether a client may send a request now. Logs nothing. */
+    public boolean mayRun(Client client, CommandSpec spec, byte[][] arguments) {
+        return mayRun(client.user(), client.databaseOfNextCommand(), spec, arguments);
+    }
+
+    /** Whether a user may run a request in a database. Logs nothing. */
+    public boolean mayRun(User user, int database, CommandSpec spec, byte[][] arguments) {
+        return denial(user, database, spec, arguments) == null;
     }
 
     /** Returns why a user may not run a request; null if the user may. Logs nothing. */
-    public @Nullable Denial denial(User user, CommandSpec spec, byte[][] arguments) {
-        return user.isUnrestricted() ? null : user.check(catalog.of(spec.id()), arguments);
+    public @Nullable Denial denial(User user, int database, CommandSpec spec, byte[][] arguments) {
+        return user.isUnrestricted() ? null : user.check(database, catalog.of(spec.id()), arguments);
     }
 
     /** Whether a user may run a request that reads keys which its arguments don't name (SORT with BY or GET). */
     @Override
-    public boolean mayReadAnyKeyWith(Caller caller, CommandSpec spec, byte[][] arguments) {
+    public boolean mayReadAnyKeyWith(Caller caller, int database, CommandSpec spec, byte[][] arguments) {
         User user = Client.of(caller).user();
-        return user.isUnrestricted() || user.mayReadAnyKeyWith(catalog.of(spec.id()), arguments);
+        return user.isUnrestricted() || user.mayReadAnyKeyWith(database, catalog.of(spec.id()), arguments);
     }
 
     public CommandFacts facts(CommandSpec spec) {
@@ -119,7 +154,9 @@ public final class AccessControl implements Invocation.KeyReadRule {
         }
         User user = client.user();
         boolean forbiddenAnyway = client.isInTransaction() && spec.is(Flag.NO_MULTI);
-        Denial denial = forbiddenAnyway || isOfGateway(client, spec) ? null : denial(user, spec, arguments);
+        Denial denial = forbiddenAnyway || isOfGateway(client, spec)
+                ? null
+                : denial(user, client.databaseOfNextCommand(), spec, arguments);
         if (denial == null) {
             return null;
         }
@@ -147,7 +184,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
     /** As {@link #refusal}, for a command that was queued in MULTI. Called when EXEC runs it. */
     @Nullable String refusalAtExec(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
         User user = client.user();
-        Denial denial = denial(user, spec, arguments);
+        Denial denial = denial(user, client.database(), spec, arguments);
         if (denial == null) {
             return null;
         }
@@ -158,9 +195,9 @@ public final class AccessControl implements Invocation.KeyReadRule {
     }
 
     /** As {@link #refusal}, for a command that a script calls. The error has no code at its start. */
-    @Nullable String refusalInScript(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
+    @Nullable String refusalInScript(Client client, int database, CommandSpec spec, byte[][] arguments, long nowMs) {
         User user = client.user();
-        Denial denial = denial(user, spec, arguments);
+        Denial denial = denial(user, database, spec, arguments);
         if (denial == null) {
             return null;
         }
@@ -180,8 +217,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
             CommandSpec spec,
             byte[][] arguments,
             long nowMs) {
-        byte[] object =
-                denial.reason() == Denial.Reason.COMMAND ? Ascii.bytes(spec.fullName()) : arguments[denial.at()];
+        byte[] object = denial.at() == 0 ? Ascii.bytes(spec.fullName()) : arguments[denial.at()];
         log.add(denial.reason(), context, object, user.name(), ClientLine.ofOrigin(client, nowMs), nowMs);
     }
 }

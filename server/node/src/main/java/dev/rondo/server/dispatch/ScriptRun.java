@@ -18,6 +18,7 @@ import dev.rondo.server.keyspace.Waitlist;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.scripting.Interpreter;
+import dev.rondo.server.scripting.ScriptException;
 import dev.rondo.server.scripting.ScriptHost;
 import dev.rondo.server.scripting.ScriptMovesException;
 import java.util.Objects;
@@ -289,9 +290,15 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     @Override
-    public @Nullable Boolean mayRun(byte[][] command) {
+    public boolean mayRun(byte[][] command) throws ScriptException {
         CommandSpec spec = find(command);
-        return spec == null ? null : Boolean.valueOf(runner.mayRun(spec, command));
+        if (spec == null) {
+            throw new ScriptException("Invalid command passed to redis.acl_check_cmd()");
+        }
+        if (!spec.acceptsArity(command.length)) {
+            throw new ScriptException("Wrong number of args for redis.acl_check_cmd()");
+        }
+        return runner.mayRun(spec, command);
     }
 
     private @Nullable CommandSpec find(byte[][] command) {

@@ -565,12 +565,13 @@ public final class ScriptRunner {
 
     /** Whether the client of the script may run a command. */
     boolean mayRun(CommandSpec spec, byte[][] command) {
-        return node.access().mayRun(Client.of(call).user(), spec, command);
+        return node.access().mayRun(Client.of(call).user(), call.database().number(), spec, command);
     }
 
     /** Returns the error if the client of the script may not run a command; null if it may. */
     @Nullable String refusal(CommandSpec spec, byte[][] command) {
-        return node.access().refusalInScript(Client.of(call), spec, command, execution.nowMs());
+        return node.access()
+                .refusalInScript(Client.of(call), call.database().number(), spec, command, execution.nowMs());
     }
 
     boolean isFollowing() {

@@ -218,7 +218,7 @@ final class GatewayHandler implements RequestHandler {
         ProxySession session = session(client);
         Route route = route(client, spec, arguments);
         if (route != Route.LOCAL
-                && !node.access().mayRun(client.user(), spec, arguments)
+                && !node.access().mayRun(client, spec, arguments)
                 && (!isFirst(session, arguments) || isDenied(session, spec, arguments, reply))) {
             return;
         }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class InfoAggregator {
     private static final Set<String> SUMMED =
-            Set.of("Clients", "Memory", "Stats", "CPU", "Commandstats", "Errorstats", "Gateway");
+            Set.of("Clients", "Memory", "Stats", "CPU", "Commandstats", "Errorstats", "Keysizes", "Gateway");
     /** Fields that get the largest value: maxima, ratios, durations, and numbers of things that all nodes share. */
     private static final Pattern LARGEST =
             Pattern.compile("client_recent_max_.*|.*_(perc|ratio|usec)|current_.*_time|number_of_.*");

@@ -129,7 +129,7 @@ final class ScriptForwarder {
     }
 
     private boolean mayRun(Client client, Queued command) {
-        return node.access().mayRun(client.user(), command.spec(), command.arguments());
+        return node.access().mayRun(client, command.spec(), command.arguments());
     }
 
     private static @Nullable String digest(Queued command) {

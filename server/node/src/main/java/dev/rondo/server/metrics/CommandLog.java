@@ -29,9 +29,6 @@ public final class CommandLog {
         }
     }
 
-    private static final int MAX_ARGUMENTS = 32;
-    private static final int MAX_BYTES = 128;
-
     /**
      * One command, with its name, its shortened arguments, and the client that sent it.
      *
@@ -42,10 +39,18 @@ public final class CommandLog {
     private final Deque<Entry> entries = new ArrayDeque<>(); // newest first
     private long nextId;
     private volatile long maxLength;
+    private int maxArguments = 32;
+    private int maxBytes = 128;
 
     /** Sets the maximum number of entries. It takes effect with the next new entry. */
     public void maxLength(long newLength) {
         maxLength = newLength;
+    }
+
+    /** Sets how many arguments of a command new entries keep, and how many bytes of each. */
+    public synchronized void cutAt(int arguments, long bytes) {
+        maxArguments = arguments;
+        maxBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
     }
 
     public synchronized void add(long second, long cost, byte[][] arguments, String address, String name) {
@@ -55,9 +60,9 @@ public final class CommandLog {
         }
     }
 
-    private static List<byte[]> cut(byte[][] arguments) {
+    private List<byte[]> cut(byte[][] arguments) {
         List<byte[]> kept = new ArrayList<>();
-        int most = arguments.length > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : arguments.length;
+        int most = arguments.length > maxArguments ? maxArguments - 1 : arguments.length;
         for (int i = 0; i < most; i++) {
             kept.add(cut(arguments[i]));
         }
@@ -67,13 +72,13 @@ public final class CommandLog {
         return kept;
     }
 
-    private static byte[] cut(byte[] argument) {
-        if (argument.length <= MAX_BYTES) {
+    private byte[] cut(byte[] argument) {
+        if (argument.length <= maxBytes) {
             return argument;
         }
-        byte[] rest = Ascii.bytes("... (" + (argument.length - MAX_BYTES) + " more bytes)");
-        byte[] kept = Arrays.copyOf(argument, MAX_BYTES + rest.length);
-        System.arraycopy(rest, 0, kept, MAX_BYTES, rest.length);
+        byte[] rest = Ascii.bytes("... (" + (argument.length - maxBytes) + " more bytes)");
+        byte[] kept = Arrays.copyOf(argument, maxBytes + rest.length);
+        System.arraycopy(rest, 0, kept, maxBytes, rest.length);
         return kept;
     }
 

@@ -14,9 +14,15 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * title. Thread-safe.
  */
 public final class Info {
-    private record Placed(String name, InfoSection section, boolean shownByDefault) {
-        Placed(InfoSection section, boolean shownByDefault) {
-            this(section.title().toLowerCase(Locale.ROOT), section, shownByDefault);
+    private enum Shown {
+        BY_DEFAULT,
+        WITH_ALL,
+        BY_NAME
+    }
+
+    private record Placed(String name, InfoSection section, Shown shown) {
+        Placed(InfoSection section, Shown shown) {
+            this(section.title().toLowerCase(Locale.ROOT), section, shown);
         }
     }
 
@@ -26,12 +32,17 @@ public final class Info {
 
     /** Adds a section that plain INFO shows. */
     public Info add(InfoSection section) {
-        return place(new Placed(section, true));
+        return place(new Placed(section, Shown.BY_DEFAULT));
     }
 
     /** Adds a section that is shown only when it is named, or with "all" and "everything". */
     public Info addOnRequest(InfoSection section) {
-        return place(new Placed(section, false));
+        return place(new Placed(section, Shown.WITH_ALL));
+    }
+
+    /** Adds a section that is too expensive for "all", which monitoring agents ask for. */
+    public Info addByName(InfoSection section) {
+        return place(new Placed(section, Shown.BY_NAME));
     }
 
     /** Replaces the section with the same title for clients of the replica port. */
@@ -69,8 +80,10 @@ public final class Info {
         InfoText text = new InfoText();
         for (Placed placed : sections) {
             boolean shown = wanted.contains(placed.name())
-                    || standard && placed.shownByDefault
-                    || all && (everything || !placed.name().equals("modules"));
+                    || standard && placed.shown == Shown.BY_DEFAULT
+                    || all
+                            && placed.shown != Shown.BY_NAME
+                            && (everything || !placed.name().equals("modules"));
             if (shown) {
                 text.section(placed.section.title());
                 replaced.getOrDefault(placed.section.title(), placed.section).write(text);

@@ -38,6 +38,10 @@ final class ClientInput {
     private int processedBytes; // size of the input that is being processed
     private boolean hasEnded; // whether the client has closed its side
     private boolean isCutOff; // whether further input is dropped
+    private long receivedBytes;
+    private long reads;
+    private long requests;
+    private long batches;
 
     ClientInput(
             Connection connection,
@@ -59,12 +63,18 @@ final class ClientInput {
         decoder.authenticated(yes);
     }
 
+    Connection.Traffic traffic() {
+        return new Connection.Traffic(receivedBytes, output.sentBytes(), reads, requests, batches);
+    }
+
     // ---- reading ----
 
     /** Takes what was read from the socket, and releases the buffer. */
     void read(ByteBuf bytes) {
         int received = bytes.readableBytes();
         listener.stats().received(received);
+        receivedBytes += received;
+        reads++;
         byte[] input;
         try {
             input = worker.input(received);
@@ -208,6 +218,7 @@ final class ClientInput {
                 worker.handler.upcoming(connection, batch.requests());
                 worker.flushes.willAnswer(batch.size());
                 goesOn = answer(batch, reply);
+                batches++;
             }
         } catch (ProtocolException e) {
             refuse(e, reply);
@@ -231,6 +242,7 @@ final class ClientInput {
         for (int i = 0; i < batch.size(); i++) {
             byte[][] request = batch.requests().get(i);
             worker.handler.request(connection, request, reply);
+            requests++;
             if (reply.size() >= ClientOutput.SPILL_BYTES) {
                 connection.send(reply);
                 output.flush();

@@ -34,6 +34,7 @@ final class ClientOutput {
     private final NetworkStats stats;
     private final Runnable whenChunkLeft;
     private final HeldOutput held;
+    private long sentBytes;
     private boolean chunkUnderWay;
     private boolean discards;
     private volatile long chunkSentAtNs = System.nanoTime();
@@ -48,6 +49,10 @@ final class ClientOutput {
         this.held = new HeldOutput(stats.shared);
     }
 
+    long sentBytes() {
+        return sentBytes;
+    }
+
     // ---- sending ----
 
     /**
@@ -60,6 +65,7 @@ final class ClientOutput {
             return false;
         }
         stats.sent(reply.size());
+        sentBytes += reply.size();
         ByteBuf bytes = context.alloc().ioBuffer(reply.size()).writeBytes(reply.array(), 0, reply.size());
         context.write(bytes, context.voidPromise());
         return true;
@@ -109,6 +115,7 @@ final class ClientOutput {
                 break;
             }
             stats.sent(chunk.readableBytes());
+            sentBytes += chunk.readableBytes();
             ChannelFuture sent = context.writeAndFlush(chunk);
             if (!sent.isDone() || chunks == CHUNKS_AT_ONCE) {
                 chunkUnderWay = true;

@@ -14,7 +14,9 @@ import io.netty.channel.socket.ChannelOutputShutdownEvent;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -114,6 +116,31 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the client uses TLS, and so needs redirections to TLS ports. A node counts as using the main port. */
     public boolean usesTls() {
         return usesTls;
+    }
+
+    /** The users that the client's certificate names; empty without tls-auth-clients-user. */
+    public List<String> certificateNames() {
+        return origin == null ? TlsAcceptor.certificateNames(context.channel()) : origin.certificateNames();
+    }
+
+    /** Totals since the client has connected. A batch is a number of requests that were decoded together. */
+    public record Traffic(long receivedBytes, long sentBytes, long reads, long requests, long batches) {}
+
+    /** Other threads may get slightly outdated numbers. */
+    public Traffic traffic() {
+        return input.traffic();
+    }
+
+    /** The number of the connection's event loop, from 0. */
+    public int loopIndex() {
+        int index = 0;
+        for (EventExecutor each : eventLoop().parent()) {
+            if (each == eventLoop()) {
+                break;
+            }
+            index++;
+        }
+        return index;
     }
 
     /** Whether the client runs on the same machine. */

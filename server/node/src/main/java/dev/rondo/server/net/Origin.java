@@ -1,5 +1,7 @@
 package dev.rondo.server.net;
 
+import java.util.List;
+
 /** The socket of a client at the node that relays it. These facts replace those of the link between the nodes. */
 public interface Origin {
     /** The client's end, as {@code ip:port}. */
@@ -11,4 +13,9 @@ public interface Origin {
     boolean isLoopback();
 
     boolean usesTls();
+
+    /** See {@link Connection#certificateNames}. */
+    default List<String> certificateNames() {
+        return List.of();
+    }
 }

@@ -10,10 +10,12 @@ import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
+import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +37,7 @@ final class TlsAcceptor implements AutoCloseable {
 
     private static final int IDLE_SECONDS = 10;
     private static final int MAX_REASON_CHARS = 300;
+    private static final AttributeKey<List<String>> NAMES = AttributeKey.valueOf(TlsAcceptor.class, "names");
 
     private final int port;
     private final NetworkStats stats;
@@ -54,6 +57,11 @@ final class TlsAcceptor implements AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 new DefaultThreadFactory("tls", true));
         computing.allowCoreThreadTimeOut(true);
+    }
+
+    /** See {@link Connection#certificateNames}. */
+    static List<String> certificateNames(Channel channel) {
+        return channel.hasAttr(NAMES) ? channel.attr(NAMES).get() : List.of();
     }
 
     int port() {
@@ -99,7 +107,7 @@ final class TlsAcceptor implements AutoCloseable {
 
         private void succeeded(ChannelHandlerContext ctx) {
             try {
-                ServerTls.checkDates(ctx.pipeline().get(SslHandler.class));
+                ctx.channel().attr(NAMES).set(tls.identify(ctx.pipeline().get(SslHandler.class)));
             } catch (CertificateException e) {
                 failed(ctx.channel(), e);
                 ctx.close();

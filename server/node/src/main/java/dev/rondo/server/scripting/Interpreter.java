@@ -66,7 +66,9 @@ public final class Interpreter {
                 Interpreter::caught);
         BaseLibrary.addTo(globals);
         globals.put("string", strings);
-        globals.put("redis", redis.module(!hasLibraries).readOnly(true));
+        LuaTable module = redis.module(!hasLibraries).readOnly(true);
+        globals.put("redis", module);
+        globals.put("server", RedisLibrary.asServer(module));
         addModules();
         LuaTable whenMissing = new LuaTable();
         whenMissing.put("__index", LibraryGlobals.MISSING);

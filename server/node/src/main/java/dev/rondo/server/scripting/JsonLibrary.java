@@ -12,9 +12,10 @@ final class JsonLibrary {
 
     /** Creates a new instance of the module. Each function call gets the current {@code settings}. */
     static LuaTable module(Supplier<JsonSettings> settings) {
-        return new Module(13)
+        return new Module(14)
                 .function("encode", call -> encode(call, settings.get()))
                 .function("decode", call -> decode(call, settings.get()))
+                .function("decode_array_with_array_mt", call -> settings.get().decodeArrayWithMetatable(call))
                 .function("encode_sparse_array", call -> settings.get().encodeSparseArray(call))
                 .function("encode_max_depth", call -> settings.get().encodeMaxDepth(call))
                 .function("decode_max_depth", call -> settings.get().decodeMaxDepth(call))

@@ -124,6 +124,7 @@ final class JsonReader {
     private LuaTable array() {
         descend();
         LuaTable table = machine.newTable(0, 0);
+        table.metatable(settings.arrayMetatable());
         advance();
         int elements = 0;
         if (token != Token.ARR_END) {

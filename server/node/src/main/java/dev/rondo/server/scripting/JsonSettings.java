@@ -2,11 +2,15 @@ package dev.rondo.server.scripting;
 
 import dev.rondo.lua.Arguments;
 import dev.rondo.lua.LuaString;
+import dev.rondo.lua.LuaTable;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The settings of one instance of the module cjson, and the functions with which scripts change them. */
 final class JsonSettings {
+    /** A table is encoded as an array, even an empty one, if its metatable has this field. */
+    static final String ARRAY_MARK = "__is_cjson_array";
+
     private static final int DEFAULT_MAX_DEPTH = 1000;
     private static final int MAX_DIGITS = 14;
     private static final int INVALID_AS_NULL = 2;
@@ -22,6 +26,7 @@ final class JsonSettings {
     private boolean decodeInvalid = true;
     private int digits = MAX_DIGITS;
     private boolean keepBuffer = true;
+    private @Nullable LuaTable arrayMetatable;
 
     boolean isSparseAsObject() {
         return sparseAsObject;
@@ -58,6 +63,11 @@ final class JsonSettings {
     /** Returns the number of significant digits. */
     int digits() {
         return digits;
+    }
+
+    /** The metatable of decoded arrays; null if they get none. */
+    @Nullable LuaTable arrayMetatable() {
+        return arrayMetatable;
     }
 
     // ---- the module's functions: each one changes a setting if it has arguments, and returns the setting ----
@@ -106,6 +116,13 @@ final class JsonSettings {
         checkCount(call, 1);
         decodeInvalid = option(call, 1, decodeInvalid ? 1 : 0, OFF_ON, 1) == 1;
         return Arguments.results(decodeInvalid);
+    }
+
+    @Nullable Object[] decodeArrayWithMetatable(Arguments call) {
+        checkCount(call, 1);
+        boolean isOn = option(call, 1, arrayMetatable == null ? 0 : 1, OFF_ON, 1) == 1;
+        arrayMetatable = isOn ? new Module(1).value(ARRAY_MARK, true).table().readOnly(true) : null;
+        return Arguments.results(isOn);
     }
 
     private static void checkCount(Arguments call, int most) {

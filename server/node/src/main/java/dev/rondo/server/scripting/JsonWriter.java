@@ -67,8 +67,11 @@ final class JsonWriter {
         if (depth > Math.min(settings.encodeDepth(), MAX_LEVELS)) {
             throw LuaError.placed("Cannot serialise, excessive nesting (" + depth + ")");
         }
-        int length = arrayLength(table);
-        if (length > 0) {
+        LuaTable metatable = table.metatable();
+        Object mark = metatable == null ? null : metatable.get(JsonSettings.ARRAY_MARK);
+        boolean isMarked = mark != null && !mark.equals(false);
+        int length = isMarked ? table.length() : arrayLength(table);
+        if (isMarked || length > 0) {
             array(table, depth, length);
         } else {
             object(table, depth);

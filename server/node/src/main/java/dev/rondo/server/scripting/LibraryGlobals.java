@@ -39,6 +39,7 @@ final class LibraryGlobals {
         whenMissing.put(LOOKUP, MISSING);
         redis.metatable(whenMissing.readOnly(true));
         whileLoading.put("redis", redis.readOnly(true));
+        whileLoading.put("server", RedisLibrary.asServer(redis));
         whileLoading.metatable(whenMissing);
         whileLoading.readOnly(true);
         table.metatable(metatable);

@@ -87,6 +87,20 @@ final class RedisLibrary {
                 .table();
     }
 
+    /** Creates Valkey's module server from the module redis. */
+    static LuaTable asServer(LuaTable redis) {
+        LuaTable server = new Module(0)
+                .constant("SERVER_NAME", "rondo")
+                .constant("VALKEY_VERSION", "9.1.0")
+                .constant("VALKEY_VERSION_NUM", 0x09_01_00)
+                .table();
+        for (int at = redis.next(-1); at >= 0; at = redis.next(at)) {
+            server.put(redis.keyAt(at), redis.valueAt(at));
+        }
+        server.metatable(redis.metatable());
+        return server.readOnly(true);
+    }
+
     private Module withLog(Module module) {
         module.function("log", this::log);
         for (int level = 0; level < LEVELS.length; level++) {
@@ -155,11 +169,11 @@ final class RedisLibrary {
     }
 
     private @Nullable Object[] checkPermission(Arguments call) {
-        Boolean allowed = host().mayRun(command(call));
-        if (allowed == null) {
-            throw ErrorTable.raised("Invalid command passed to redis.acl_check_cmd()");
+        try {
+            return Arguments.results(host().mayRun(command(call)));
+        } catch (ScriptException e) {
+            throw ErrorTable.raised(String.valueOf(e.getMessage()));
         }
-        return Arguments.results(allowed);
     }
 
     private @Nullable Object[] setProtocol(Arguments call) {
@@ -242,7 +256,7 @@ final class RedisLibrary {
         }
         int level = integer(call, 1);
         if (level < 0 || level >= LEVELS.length) {
-            throw ErrorTable.raised("Invalid debug level.");
+            throw ErrorTable.raised("Invalid log level.");
         }
         StringBuilder text = new StringBuilder();
         for (int i = 2; i <= call.count() && text.length() < ScriptLog.MAX_MESSAGE_CHARS; i++) {

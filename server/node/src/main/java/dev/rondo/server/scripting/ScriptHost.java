@@ -17,9 +17,9 @@ public interface ScriptHost {
     /**
      * Whether the client may run a command.
      *
-     * @return null if there is no such command
+     * @throws ScriptException if there is no such command, or none with this number of arguments
      */
-    @Nullable Boolean mayRun(byte[][] command);
+    boolean mayRun(byte[][] command) throws ScriptException;
 
     /**
      * Called when the script begins. {@code look} makes the interpreter call {@link #isKilled} soon. Any thread may run

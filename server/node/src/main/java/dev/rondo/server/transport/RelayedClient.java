@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Origin;
 import dev.rondo.server.proto.TransportProtos.RelayHeader;
+import java.util.List;
 
 /**
  * A client that reaches this node through another one.
@@ -18,7 +19,8 @@ public record RelayedClient(Identity via, RelayHeader header) implements Origin 
                 .setRemoteAddress(client.remoteAddress())
                 .setLocalAddress(client.localAddress())
                 .setIsLoopback(client.isFromThisHost())
-                .setUsesTls(client.usesTls());
+                .setUsesTls(client.usesTls())
+                .addAllCertificateNames(client.certificateNames());
     }
 
     @Override
@@ -39,5 +41,10 @@ public record RelayedClient(Identity via, RelayHeader header) implements Origin 
     @Override
     public boolean usesTls() {
         return header.getUsesTls();
+    }
+
+    @Override
+    public List<String> certificateNames() {
+        return header.getCertificateNamesList();
     }
 }

@@ -93,4 +93,12 @@ class AclFileTest {
                 "Error loading ACLs, opening file 'none.acl': No such file or directory",
                 assertThrows(RuleException.class, () -> none.load(rules())).getMessage());
     }
+
+    @Test
+    void commentsAndRulesOfOtherServersAreRead() throws RuleException {
+        String text = "# a comment\n  # another\nuser a on alldbs +@all -@search -vadd (resetdbs +get)\n";
+        assertEquals(
+                "[user a on sanitize-payload resetchannels +@all -@search -vadd (resetchannels resetdbs -@all +get)]",
+                AclFile.users(text, "file", SmallCatalog.rules()).toString());
+    }
 }

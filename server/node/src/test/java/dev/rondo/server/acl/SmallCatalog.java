@@ -25,13 +25,13 @@ final class SmallCatalog {
                     command(74, "publish", null, ChannelUse.PUBLISH, "pubsub", "fast"),
                     command(75, "subscribe", null, ChannelUse.SUBSCRIBE, "pubsub", "slow"),
                     command(76, "psubscribe", null, ChannelUse.SUBSCRIBE_PATTERN, "pubsub", "slow"),
-                    new CommandFacts(77, "auth", Set.of("connection"), true, null, ChannelUse.NONE)));
+                    new CommandFacts(77, "auth", Set.of("connection"), true, null, ChannelUse.NONE, DatabaseUse.NONE)));
 
     private SmallCatalog() {}
 
     private static CommandFacts command(
             int id, String name, CommandFacts.@Nullable KeyFinder keys, ChannelUse channels, String... categories) {
-        return new CommandFacts(id, name, Set.of(categories), false, keys, channels);
+        return new CommandFacts(id, name, Set.of(categories), false, keys, channels, DatabaseUse.NONE);
     }
 
     private static CommandFacts.KeyFinder keys(int at, boolean reads, boolean writes) {
@@ -62,7 +62,7 @@ final class SmallCatalog {
         if (command == null || name.equals("config") && words.size() > 1) {
             command = CATALOG.find(name + "|" + Ascii.string(words.get(1)));
         }
-        Denial denial = user.check(command, words.toArray(new byte[0][]));
+        Denial denial = user.check(0, command, words.toArray(new byte[0][]));
         return denial == null ? "ok" : denial.reason().logName() + " " + denial.at();
     }
 

@@ -203,7 +203,7 @@ class UserTest {
 
     private static boolean readsAnyKey(String rules) throws RuleException {
         return user(rules)
-                .mayReadAnyKeyWith(SmallCatalog.CATALOG.of(0), words("get a").toArray(new byte[0][]));
+                .mayReadAnyKeyWith(0, SmallCatalog.CATALOG.of(0), words("get a").toArray(new byte[0][]));
     }
 
     @Test
@@ -231,5 +231,12 @@ class UserTest {
         User user = user(rules);
         assertEquals(user.description(), user(user.description()).description());
         assertEquals("user alice " + user.description(), user.toString());
+    }
+
+    @Test
+    void theLossOfADatabaseIsARestriction() throws RuleException {
+        assertTrue(SmallCatalog.user("db=1,2").keepsPermissionsOf(SmallCatalog.user("db=1")));
+        assertFalse(SmallCatalog.user("db=1").keepsPermissionsOf(SmallCatalog.user("db=1,2")));
+        assertFalse(SmallCatalog.user("db=1").keepsPermissionsOf(SmallCatalog.user("alldbs")));
     }
 }

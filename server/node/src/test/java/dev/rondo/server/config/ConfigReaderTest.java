@@ -94,7 +94,9 @@ class ConfigReaderTest {
         assertRefused("port 1 2: wrong number of arguments", "port 1 2");
         assertRefused("dir \"a: unbalanced quotes", "dir \"a");
         assertRefused("port 70000: argument must be between 0 and 65535 inclusive", "port 70000");
-        assertRefused("loadmodule x.so: Rondo has no modules; leave it out", "loadmodule x.so");
+        assertRefused(
+                "loadmodule x.so: Rondo has JSON and the filters built in, and loads no modules; leave it out",
+                "loadmodule x.so");
     }
 
     private void assertRefused(String sentence, String line) throws IOException {
@@ -165,5 +167,25 @@ class ConfigReaderTest {
                 "the configuration file " + folder + "/missing.conf can't be read: there is no such file",
                 assertThrows(ConfigException.class, () -> new Config().read(missing))
                         .getMessage());
+    }
+
+    @Test
+    void linesOfOtherVersionsAndOfBundledModulesAreUnderstoodAndKept() throws Exception {
+        Path file = file(
+                "loadmodule /usr/lib/rejson.so",
+                "loadmodule libvalkey_bloom.so A 1",
+                "loadmodule ./modules/redisearch/redisearch.so",
+                "search-timeout 5",
+                "gopher-enabled no",
+                "primaryauth secret",
+                "cluster-slot-stats-enabled cpu net");
+        Config config = new Config().read(file);
+        assertEquals(
+                List.of("the arguments of loadmodule libvalkey_bloom.so", "loadmodule redisearch.so", "search-timeout"),
+                List.copyOf(config.effectless()));
+        assertEquals("secret", config.get(Config.MASTER_AUTH));
+        assertEquals(true, config.get(Config.SLOT_STATS));
+        config.rewrite();
+        assertEquals(config.effectless(), new Config().read(file).effectless());
     }
 }

@@ -11,6 +11,7 @@ import dev.rondo.server.net.tls.ServerTls;
 import dev.rondo.server.net.tls.TestAuthority;
 import dev.rondo.server.net.tls.TlsException;
 import dev.rondo.server.net.tls.TlsSettings;
+import dev.rondo.server.net.tls.UserField;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -97,6 +98,7 @@ class FinishTest {
                 "",
                 List.of(),
                 TlsSettings.Clients.WITHOUT_CERTIFICATE,
+                UserField.OFF,
                 "",
                 "",
                 "",

@@ -8,6 +8,7 @@ import dev.rondo.server.net.tls.ServerTls;
 import dev.rondo.server.net.tls.TestAuthority;
 import dev.rondo.server.net.tls.TlsException;
 import dev.rondo.server.net.tls.TlsSettings;
+import dev.rondo.server.net.tls.UserField;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -38,6 +39,7 @@ class TlsAcceptorTest {
                 "",
                 List.of(),
                 TlsSettings.Clients.WITHOUT_CERTIFICATE,
+                UserField.OFF,
                 "",
                 "",
                 "",

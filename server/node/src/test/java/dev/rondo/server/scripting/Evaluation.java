@@ -25,7 +25,7 @@ final class Evaluation {
             }
 
             @Override
-            public Boolean mayRun(byte[][] command) {
+            public boolean mayRun(byte[][] command) {
                 return true;
             }
 

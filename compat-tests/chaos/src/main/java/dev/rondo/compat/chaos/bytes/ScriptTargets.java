@@ -56,7 +56,7 @@ final class ScriptTargets {
         }
 
         @Override
-        public Boolean mayRun(byte[][] command) {
+        public boolean mayRun(byte[][] command) {
             return true;
         }
 

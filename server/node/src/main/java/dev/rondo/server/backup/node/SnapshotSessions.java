@@ -56,7 +56,7 @@ public final class SnapshotSessions {
     /** RONDO SNAPSHOT step [argument]. */
     public CommandSpec subcommand() {
         return CommandSpec.subcommand("rondo", "snapshot", -3)
-                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.CONNECTION_STATE)
+                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.CONNECTION_STATE, Flag.ALL_DATABASES)
                 .routing(Routing.ONE_NODE)
                 .runs(this::step);
     }
@@ -134,7 +134,9 @@ public final class SnapshotSessions {
     }
 
     private synchronized SnapshotSession sessionOf(Call call) {
-        if (!node.get().access().mayReadAnyKeyWith(call.caller(), call.spec(), call.arguments())) {
+        if (!node.get()
+                .access()
+                .mayReadAnyKeyWith(call.caller(), call.database().number(), call.spec(), call.arguments())) {
             throw new CommandException("NOPERM A snapshot needs the permission to read all keys");
         }
         Connection connection = Client.of(call).connection();

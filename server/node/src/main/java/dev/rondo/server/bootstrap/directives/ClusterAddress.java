@@ -33,8 +33,8 @@ public final class ClusterAddress {
 
     /** This node as a member of its cluster, in a new incarnation. */
     public Member member(NodeId id) throws StartException {
-        int announcedPort = config.get(Config.ANNOUNCE_PORT);
-        int announcedTlsPort = config.get(Config.ANNOUNCE_TLS_PORT);
+        int announcedPort = firstSet(Config.ANNOUNCE_CLIENT_PORT, Config.ANNOUNCE_PORT);
+        int announcedTlsPort = firstSet(Config.ANNOUNCE_CLIENT_TLS_PORT, Config.ANNOUNCE_TLS_PORT);
         int announcedReplicaPort = config.get(Config.ANNOUNCE_REPLICA_PORT);
         int announcedBusPort = config.get(Config.ANNOUNCE_BUS_PORT);
         return new Member(
@@ -49,6 +49,10 @@ public final class ClusterAddress {
                 announcedBusPort == 0 ? busPort() : announcedBusPort,
                 config.get(Config.ZONE),
                 config.get(Config.WEIGHT));
+    }
+
+    private int firstSet(Directive<Integer> port, Directive<Integer> otherwise) {
+        return config.get(config.get(port) == 0 ? otherwise : port);
     }
 
     private String announcedHost() {

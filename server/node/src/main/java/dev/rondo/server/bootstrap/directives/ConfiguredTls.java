@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap.directives;
 
 import dev.rondo.membership.Member;
+import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
@@ -12,6 +13,7 @@ import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.net.tls.ServerTls;
 import dev.rondo.server.net.tls.TlsException;
 import dev.rondo.server.net.tls.TlsSettings;
+import dev.rondo.server.net.tls.UserField;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,11 +71,12 @@ public final class ConfiguredTls {
     }
 
     /** Gives the listener a port with TLS if the configuration has one. */
-    public void apply(Config config, Listener listener) throws StartException {
+    public void apply(Config config, Listener listener, Housekeeping housekeeping) throws StartException {
         int port = port(config);
         if (port == 0) {
             return;
         }
+        TlsRenewal renewal = new TlsRenewal(config);
         try {
             ServerTls tls = read(config);
             outgoing = readOutgoing(config);
@@ -90,6 +94,7 @@ public final class ConfiguredTls {
                 tell(next);
             };
         });
+        housekeeping.every(TlsRenewal.TICK_MS, renewal::tick);
     }
 
     private static void tell(ServerTls tls) {
@@ -110,7 +115,7 @@ public final class ConfiguredTls {
                     needed(config, Config.TLS_CERT_FILE),
                     needed(config, Config.TLS_KEY_FILE),
                     config.get(Config.TLS_KEY_FILE_PASS),
-                    asksClients ? authoritiesOfClients(config) : List.of()));
+                    asksClients ? authoritiesOfClients(config) : authorities(config)));
         } catch (TlsException e) {
             throw new ConfigException(String.valueOf(e.getMessage()));
         }
@@ -132,6 +137,7 @@ public final class ConfiguredTls {
                 keyPassword,
                 authorities,
                 clients(config),
+                UserField.valueOf(config.get(Config.TLS_AUTH_CLIENTS_USER).toUpperCase(Locale.ROOT)),
                 config.get(Config.TLS_PROTOCOLS),
                 config.get(Config.TLS_CIPHERS),
                 config.get(Config.TLS_CIPHERSUITES),
@@ -236,7 +242,7 @@ public final class ConfiguredTls {
         return texts;
     }
 
-    private static Path path(Config config, Directive<String> directive) {
+    static Path path(Config config, Directive<String> directive) {
         return Path.of(config.get(Config.DIR)).resolve(config.get(directive));
     }
 

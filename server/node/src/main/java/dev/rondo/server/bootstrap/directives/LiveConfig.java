@@ -102,6 +102,7 @@ public final class LiveConfig {
         clients.all().forEach(outputPolicy::apply);
         databases.limits(limits());
         databases.filterDefaults(filterDefaults());
+        databases.importing(config.get(Config.IMPORT_MODE));
         databases.memory().rules(evictionRules());
         databases.tracking().maxKeys(config.get(Config.TRACKING_TABLE_MAX_KEYS));
         observe();
@@ -120,6 +121,9 @@ public final class LiveConfig {
                 CommandLog.Kind.LARGE_REPLY,
                 config.get(Config.LARGE_REPLY_BYTES),
                 config.get(Config.LARGE_REPLY_MAX_LEN));
+        for (CommandLog.Kind kind : CommandLog.Kind.values()) {
+            observers.log(kind).cutAt(config.get(Config.SLOWLOG_MAX_ARGUMENTS), config.get(Config.SLOWLOG_MAX_BYTES));
+        }
         observers.recordLatency(config.get(Config.LATENCY_THRESHOLD_MS));
         observers.timeCommands(config.get(Config.LATENCY_TRACKING));
         observers.load().measureSlots(config.get(Config.SLOT_STATS) && config.form() == Form.SHARDED);
@@ -135,7 +139,9 @@ public final class LiveConfig {
         }
         return new EvictionRules(
                 maxBytes,
-                EvictionPolicy.of(config.get(Config.MAX_MEMORY_POLICY)),
+                config.get(Config.IMPORT_MODE)
+                        ? EvictionPolicy.NOEVICTION
+                        : EvictionPolicy.of(config.get(Config.MAX_MEMORY_POLICY)),
                 Math.min(MAX_SAMPLES, config.get(Config.MAX_MEMORY_SAMPLES)),
                 config.get(Config.EVICTION_TENACITY),
                 config.get(Config.LFU_LOG_FACTOR),

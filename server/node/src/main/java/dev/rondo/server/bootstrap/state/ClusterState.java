@@ -11,7 +11,6 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
@@ -38,8 +37,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,11 +50,6 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     /** The longest wait for a change that never fails. A client that misses a script gets NOSCRIPT and sends it. */
     private static final long BRIEF_WAIT_MS = 1000;
-
-    /** Finds the values of settings that nodes before cluster version 3 can't parse. */
-    private static final Map<Directive<String>, Pattern> NEWER_VALUES = Map.of(
-            Config.MAX_MEMORY_POLICY, Pattern.compile("(?i)s3fifo"),
-            Config.NOTIFY_KEYSPACE_EVENTS, Pattern.compile("[aocSTIV]"));
 
     private final ClusterService cluster;
     private final Config config;
@@ -73,6 +65,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     // Set by open; guarded by the store.
     private ConfiguredUsers configuredUsers;
+    private List<User> usersAtStart;
     private SharedUsers users;
     private ConfigEdits edits;
 
@@ -111,11 +104,11 @@ public final class ClusterState implements SharedState, AutoCloseable {
         synchronized (store) {
             configuredUsers = configured;
             users = new SharedUsers(store, node, config);
-            List<User> all = node.access().users().all();
+            usersAtStart = node.access().users().all();
             edits = new ConfigEdits(store, config, node.access().users(), users, settings, stored.configured());
             node.access().users().replaceAll(List.of());
             try {
-                users.check(all);
+                users.check(usersAtStart);
             } catch (CommandException e) {
                 throw new StartException("the configured users can't be shared: " + e.getMessage(), e);
             }
@@ -148,9 +141,11 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     /** Waits for the state of the other members. Then adds what this node's configuration changes. */
     public void catchUp() throws StartException, IOException, InterruptedException {
-        String refusal = refusalOfNewerValue(config::get);
-        if (refusal != null) {
-            throw new StartException(refusal);
+        try {
+            Config.directives().forEach(each -> requireUpgradeFor(NewerState.refusal(each.name(), config.text(each))));
+            usersAtStart.forEach(user -> requireUpgradeFor(NewerState.refusal(user)));
+        } catch (CommandException e) {
+            throw new StartException(e.getMessage().substring("ERR ".length()), e);
         }
         thread.catchUp();
         synchronized (store) {
@@ -162,18 +157,13 @@ public final class ClusterState implements SharedState, AutoCloseable {
         }
     }
 
-    /** The error if the cluster may have nodes that can't parse one of these settings; otherwise null. */
-    private @Nullable String refusalOfNewerValue(Function<Directive<String>, String> values) {
-        for (Map.Entry<Directive<String>, Pattern> each : NEWER_VALUES.entrySet()) {
-            String value = values.apply(each.getKey());
-            if (each.getValue().matcher(value).find()
-                    && config.form() == Form.SHARDED
-                    && !cluster.version().allows(ClusterVersion.V3)) {
-                return each.getKey().name() + " can't be " + value
-                        + " in this cluster until 'rondo admin upgrade finish'";
-            }
+    /** Throws the refusal, if there is one and the cluster may have nodes of an older release. */
+    private void requireUpgradeFor(@Nullable String refusal) {
+        if (refusal != null
+                && config.form() == Form.SHARDED
+                && !cluster.version().allows(ClusterVersion.V3)) {
+            throw new CommandException("ERR " + refusal);
         }
-        return null;
     }
 
     private void merge(StateDocument other, boolean isLate) {
@@ -195,6 +185,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkUsers(List<User> changed) {
+        changed.forEach(user -> requireUpgradeFor(NewerState.refusal(user)));
         synchronized (store) {
             users.check(changed);
         }
@@ -218,10 +209,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkSettings(Map<String, String> texts) {
-        String refusal = refusalOfNewerValue(directive -> texts.getOrDefault(directive.name(), ""));
-        if (refusal != null) {
-            throw new CommandException("ERR " + refusal);
-        }
+        texts.forEach((name, text) -> requireUpgradeFor(NewerState.refusal(name, text)));
         Map<String, Integer> sizes = new HashMap<>();
         texts.forEach((name, text) -> {
             if (requireNonNull(Config.find(name)).isOfCluster()) {

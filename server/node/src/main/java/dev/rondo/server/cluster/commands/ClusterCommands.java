@@ -9,6 +9,7 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.status.SlotCoverage;
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -61,7 +62,22 @@ public final class ClusterCommands {
                                 .flags(Flag.STALE, Flag.LOADING, Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_MULTI)
                                 .routing(Routing.CLUSTER_ONLY)
                                 .runs(this::leave))
+                        .subcommands(subcommand("cluster", "flushslot", -3)
+                                .flags(Flag.WRITE, Flag.ADMIN, Flag.NO_ASYNC_LOADING, Flag.ALL_DATABASES)
+                                .acl(Category.KEYSPACE)
+                                .wholeKeyspace()
+                                .routing(Routing.CLUSTER_ONLY)
+                                .runs(this::flushSlot))
                         .container(),
+                command("clusterscan", -2)
+                        .flags(Flag.READONLY)
+                        .acl(Category.KEYSPACE)
+                        .tips("nondeterministic_output", "request_policy:special", "response_policy:special")
+                        .keys(1, 1, 1, "not_key")
+                        .keyFinder(arguments -> new int[0]) // only clients take the cursor for a key
+                        .wholeKeyspace()
+                        .routing(Routing.CLUSTER_ONLY)
+                        .runs(this::scan),
                 command("readonly", 1)
                         .flags(Flag.LOADING, Flag.STALE, Flag.FAST, Flag.CONNECTION_STATE)
                         .acl(Category.CONNECTION)
@@ -114,6 +130,10 @@ public final class ClusterCommands {
                 Map.entry("delslotsrange", -4),
                 Map.entry("setslot", -4),
                 Map.entry("flushslots", 2),
+                Map.entry("migration", -4),
+                Map.entry("migrateslots", -4),
+                Map.entry("getslotmigrations", 2),
+                Map.entry("cancelslotmigrations", 2),
                 Map.entry("forget", 3),
                 Map.entry("replicate", 3),
                 Map.entry("failover", -2),
@@ -304,11 +324,42 @@ public final class ClusterCommands {
         answer.forEach(call.reply()::bulk);
     }
 
+    static int slotNumber(Call call, int index) {
+        return (int) Arguments.toLong(call.argument(index), 0, KeySlot.SLOTS - 1, "ERR Invalid or out of range slot");
+    }
+
+    private void scan(Call call) {
+        ClusterService service = service();
+        new ClusterScanCommand(call).reply(service);
+    }
+
+    /** Empties a slot in all databases. Its effect is the one that FLUSHALL has on each slot. */
+    private void flushSlot(Call call) {
+        ClusterService service = service();
+        int index = slotNumber(call, 2);
+        boolean hasMode = call.count() == 4
+                && (Arguments.is(call.argument(3), "sync") || Arguments.is(call.argument(3), "async"));
+        if (call.count() > 3 && !hasMode) {
+            throw CommandException.syntax();
+        }
+        Slot flushed = call.servedSlots().in(call.keyspace().slot(index), slot -> {
+            call.flush(slot, true);
+            return slot;
+        });
+        if (flushed == null) {
+            throw new CommandException(service.ownership().refusal(index, Client.of(call)));
+        }
+        call.flushed();
+        call.reply().ok();
+    }
+
     private static void help(Call call) {
         List<String> lines = List.of(
                 "CLUSTER <subcommand> [<arg> [value] [opt] ...]. Subcommands are:",
                 "COUNTKEYSINSLOT <slot>",
                 "    Return the number of keys in <slot> on this node.",
+                "FLUSHSLOT <slot> [ASYNC|SYNC]",
+                "    Remove the keys of <slot> in all databases.",
                 "GETKEYSINSLOT <slot> <count>",
                 "    Return up to <count> key names of <slot> on this node.",
                 "INFO",

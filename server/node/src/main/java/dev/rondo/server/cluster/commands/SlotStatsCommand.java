@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotStatsCommand {
     private static final List<String> METRICS =
-            List.of("key-count", "cpu-usec", "network-bytes-in", "network-bytes-out", "memory-bytes");
+            List.of("key-count", "memory-bytes", "cpu-usec", "network-bytes-in", "network-bytes-out");
 
     private final Supplier<@Nullable SlotLoad> measured;
 
@@ -41,10 +41,10 @@ final class SlotStatsCommand {
                             ? new long[] {slot.size()}
                             : new long[] {
                                 slot.size(),
+                                slot.bytes(),
                                 load.microseconds(index),
                                 load.bytesIn(index),
-                                load.bytesOut(index),
-                                slot.bytes()
+                                load.bytesOut(index)
                             });
         }
     }
@@ -54,8 +54,8 @@ final class SlotStatsCommand {
         List<String> metrics = load == null ? METRICS.subList(0, 1) : METRICS;
         Stream<Row> rows;
         if (Arguments.is(call.argument(2), "slotsrange") && call.count() == 5) {
-            int first = slotArgument(call, 3);
-            int last = slotArgument(call, 4);
+            int first = ClusterCommands.slotNumber(call, 3);
+            int last = ClusterCommands.slotNumber(call, 4);
             if (first > last) {
                 throw new CommandException(
                         "ERR Start slot number " + first + " is greater than end slot number " + last);
@@ -68,10 +68,6 @@ final class SlotStatsCommand {
                     "ERR unknown subcommand or wrong number of arguments for 'SLOT-STATS'. Try CLUSTER HELP.");
         }
         write(call.reply(), metrics, rows.toList());
-    }
-
-    private static int slotArgument(Call call, int index) {
-        return (int) Arguments.toLong(call.argument(index), 0, KeySlot.SLOTS - 1, "ERR Invalid or out of range slot");
     }
 
     private static Stream<Row> rows(List<Slot> slots, @Nullable SlotLoad load) {

@@ -203,7 +203,7 @@ public final class AclCommands {
             return;
         }
         List<User.Permissions> permissions = user.permissions();
-        reply.map(6);
+        reply.map(3 + fieldCount(permissions.get(0)));
         reply.bulk("flags");
         reply.set(user.flags().size());
         user.flags().forEach(reply::bulk);
@@ -214,9 +214,13 @@ public final class AclCommands {
         reply.bulk("selectors");
         reply.array(permissions.size() - 1);
         permissions.stream().skip(1).forEach(selector -> {
-            reply.map(3);
+            reply.map(fieldCount(selector));
             fields(reply, selector);
         });
+    }
+
+    private static int fieldCount(User.Permissions permissions) {
+        return permissions.databases() == null ? 3 : 4;
     }
 
     private static void fields(ReplyWriter reply, User.Permissions permissions) {
@@ -226,6 +230,10 @@ public final class AclCommands {
         reply.bulk(permissions.keys());
         reply.bulk("channels");
         reply.bulk(permissions.channels());
+        if (permissions.databases() != null) {
+            reply.bulk("databases");
+            reply.bulk(permissions.databases());
+        }
     }
 
     private void setUser(Call call) {
@@ -284,7 +292,7 @@ public final class AclCommands {
         if (!spec.acceptsArity(arguments.length)) {
             throw CommandException.wrongArity(spec.fullName());
         }
-        Denial denial = access().denial(user, spec, arguments);
+        Denial denial = access().denial(user, call.database().number(), spec, arguments);
         if (denial == null) {
             call.reply().ok();
         } else {

@@ -116,7 +116,7 @@ public final class ConfigCommands {
         patterns.forEach(Arguments::toGlob); // the thread of the reports can't refuse a request
         Node node = parts.node().get();
         CommandSpec set = Objects.requireNonNull(node.commands().named(CONFIG_SET));
-        boolean maySet = node.access().mayRun(Client.of(call).user(), set, CONFIG_SET);
+        boolean maySet = node.access().mayRun(Client.of(call), set, CONFIG_SET);
         parts.slowReplies().answer(call, reply -> show(patterns, maySet, reply));
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class HotKeysCommands {
     private static final Category[] NONE = {};
     private static final String HOTKEYS = "hotkeys";
+    private static final String SPECIAL_REQUEST = "request_policy:special";
     private static final int DEFAULT_COUNT = 10;
     private static final long MAX_SECONDS = 1_000_000;
 
@@ -35,10 +36,12 @@ final class HotKeysCommands {
     CommandSpec command() {
         return CommandSpec.command(HOTKEYS, -2)
                 .subcommands(
-                        sub("start", -2).runs(this::start),
-                        sub("stop", 2).runs(this::stop),
-                        sub("get", 2).runs(this::get),
-                        sub("reset", 2).runs(this::reset),
+                        sub("start", -2).tips(SPECIAL_REQUEST).runs(this::start),
+                        sub("stop", 2).tips(SPECIAL_REQUEST).runs(this::stop),
+                        sub("get", 2)
+                                .tips("nondeterministic_output", SPECIAL_REQUEST, "response_policy:special")
+                                .runs(this::get),
+                        sub("reset", 2).tips(SPECIAL_REQUEST).runs(this::reset),
                         Help.of(
                                 HOTKEYS,
                                 NONE,
@@ -103,7 +106,7 @@ final class HotKeysCommands {
                 } else if (Arguments.is(word, "count")) {
                     count = (int) number(1, HotKeys.MAX_COUNT, "COUNT must be between 1 and " + HotKeys.MAX_COUNT);
                 } else if (Arguments.is(word, "duration")) {
-                    seconds = number(0, MAX_SECONDS, "DURATION must be between 0 and " + MAX_SECONDS);
+                    seconds = number(1, MAX_SECONDS, "DURATION must be between 1 and " + MAX_SECONDS);
                 } else if (Arguments.is(word, "sample")) {
                     sample = (int) number(1, Integer.MAX_VALUE, "SAMPLE ratio must be positive");
                 } else if (Arguments.is(word, "slots")) {

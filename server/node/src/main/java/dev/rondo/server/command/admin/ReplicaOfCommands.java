@@ -64,7 +64,13 @@ public final class ReplicaOfCommands {
 
     private static CommandSpec sync(String name, int arity) {
         return command(name, arity)
-                .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.NO_ASYNC_LOADING, Flag.NO_MULTI, Flag.ENDLESS_REPLY)
+                .flags(
+                        Flag.ALL_DATABASES,
+                        Flag.ADMIN,
+                        Flag.NOSCRIPT,
+                        Flag.NO_ASYNC_LOADING,
+                        Flag.NO_MULTI,
+                        Flag.ENDLESS_REPLY)
                 .routing(Routing.ONE_NODE);
     }
 

@@ -14,22 +14,27 @@ import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Commands for the node as a whole: INFO, LOLWUT, SHUTDOWN and TIME. */
 public final class ServerCommands {
     private static final Logger log = LoggerFactory.getLogger(ServerCommands.class);
-    private static final Set<String> SHUTDOWN_OPTIONS = Set.of("nosave", "save", "now", "force", "abort");
+    private static final Set<String> SHUTDOWN_OPTIONS =
+            Set.of("nosave", "save", "now", "force", "safe", "failover", "abort");
 
     private final NodeParts parts;
 
@@ -66,11 +71,23 @@ public final class ServerCommands {
             sections.add(Ascii.string(call.argument(i)).toLowerCase(Locale.ROOT));
         }
         boolean isAtReplicaPort = Client.of(call).isAtReplicaPort();
+        boolean isResp3 = call.reply().isResp3();
         Info info = parts.info();
-        parts.slowReplies().answer(call, reply -> {
+        Supplier<Consumer<ReplyWriter>> report = () -> {
             String text = isAtReplicaPort ? info.textAtReplicaPort(sections) : info.text(sections);
-            reply.verbatim("txt", Ascii.bytes(text));
-        });
+            return reply -> {
+                reply.resp3(isResp3);
+                reply.verbatim("txt", Ascii.bytes(text));
+            };
+        };
+        if (!sections.contains("keysizes")) {
+            parts.slowReplies().answer(call, reply -> report.get().accept(reply));
+        } else if (call.mayWait()) {
+            DiskWork.answer(call, "key-sizes", report); // it would hold up the other reports
+        } else {
+            throw new CommandException(
+                    "ERR INFO keysizes visits all keys, so it can't be part of a transaction or script");
+        }
     }
 
     private void time(Call call) {
@@ -93,6 +110,7 @@ public final class ServerCommands {
     /**
      * Sends no reply on success: the connection ends. A cluster node first hands over its slots. NOW skips the
      * handover, even one that has begun. A server without a cluster first saves its keys, if it has save points.
+     * FAILOVER asks for what a node does anyway.
      */
     private void shutdown(Call call) {
         Set<String> words = new HashSet<>();
@@ -107,6 +125,13 @@ public final class ServerCommands {
         }
         if (words.contains("save") && call.isCluster() && !words.contains("force")) {
             log.error("SHUTDOWN SAVE refused: a cluster node does not load snapshots");
+            throw new CommandException("ERR Errors trying to SHUTDOWN. Check logs.");
+        }
+        if (words.contains("safe")
+                && !words.contains("force")
+                && call.isCluster()
+                && call.keyspace().tally().slots(KeyCounts.Holding.SERVED) > 0) {
+            log.error("SHUTDOWN SAFE refused: this node serves slots. 'rondo admin check' says whether it may stop");
             throw new CommandException("ERR Errors trying to SHUTDOWN. Check logs.");
         }
         if (words.contains("abort")) {

@@ -80,7 +80,21 @@ public final class SnapshotCommands {
         call.reply().simple("Background append only file rewriting scheduled");
     }
 
+    private void cancel(Call call) {
+        if (snapshots().cancel()) {
+            call.reply().simple("Background saving cancelled");
+        } else if (snapshots().unschedule()) {
+            call.reply().simple("Scheduled background saving cancelled");
+        } else {
+            throw new CommandException("ERR Background saving is currently not in progress or scheduled");
+        }
+    }
+
     private void saveInBackground(Call call) {
+        if (call.count() == 2 && Arguments.is(call.argument(1), "cancel")) {
+            cancel(call);
+            return;
+        }
         if (call.count() > 2 || call.count() == 2 && !Arguments.is(call.argument(1), "schedule")) {
             throw CommandException.syntax();
         }

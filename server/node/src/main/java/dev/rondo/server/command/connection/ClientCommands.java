@@ -25,7 +25,6 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** CLIENT and its subcommands. */
@@ -45,10 +44,12 @@ public final class ClientCommands {
         return List.of(command(CLIENT, -2)
                 .subcommands(new TrackingCommands(parts).subcommands())
                 .subcommands(
+                        own("capa", -3).flags(Flag.ALLOW_BUSY).runs(ClientCommands::capabilities),
                         own("getname", 2).runs(ClientCommands::getName),
                         help(),
                         own("id", 2).runs(call -> call.reply()
                                 .integer(Client.of(call).id())),
+                        own("import-source", 3).runs(ClientCommands::importSource),
                         own("info", 2).tips("nondeterministic_output").runs(ClientCommands::info),
                         admin("kill", -3)
                                 .routing(Routing.allNodes(ResponsePolicy.KILLED_CLIENTS))
@@ -94,21 +95,25 @@ public final class ClientCommands {
                 CONNECTION,
                 "CACHING (YES|NO)",
                 "Have the keys that the next command reads tracked, or not: in the modes OPTIN and OPTOUT.",
+                "CAPA <capability> [<capability> ...]",
+                "Tell the server what this client can handle.",
                 "GETNAME",
                 "Tell the name of this connection.",
                 "GETREDIR",
                 "Tell the id of the connection that hears what this one caches.",
                 "ID",
                 "Tell the id of this connection.",
+                "IMPORT-SOURCE (ON|OFF)",
+                "Let this connection see expired keys in import mode.",
                 "INFO",
                 "Describe this connection.",
                 "KILL <ip:port>",
                 "Close the connection that comes from that address.",
                 "KILL <option> <value> [<option> <value> ...]",
-                "Close the connections that match ADDR, LADDR, ID, TYPE (NORMAL|MASTER|REPLICA|PUBSUB) and USER;"
-                        + " SKIPME NO includes this one.",
-                "LIST [TYPE <type> | ID <id> [<id> ...]]",
-                "Describe the connections.",
+                "Close the connections that match MAXAGE, IDLE, and with or without NOT-: ID, TYPE, USER, ADDR, LADDR,"
+                        + " IP, NAME, LIB-NAME, LIB-VER, DB, FLAGS and CAPA. SKIPME NO includes this one.",
+                "LIST [<option> <value> ...]",
+                "Describe the connections. The options are those of KILL.",
                 "MAINT_NOTIFICATIONS (ON|OFF) [moving-endpoint-type <type>]",
                 "Tell this connection when slots move to other nodes.",
                 "NO-EVICT (ON|OFF)",
@@ -188,31 +193,30 @@ public final class ClientCommands {
     }
 
     private void list(Call call) {
-        if (call.count() == 4 && Arguments.is(call.argument(2), "type")) {
-            report(call, ClientFilter.Type.of(call.argument(3))::includes);
-        } else if (call.count() > 3 && Arguments.is(call.argument(2), "id")) {
+        boolean hasOnlyIds = call.count() > 3
+                && Arguments.is(call.argument(2), "id")
+                && Stream.of(call.arguments()).skip(4).noneMatch(ClientFilter::isOption);
+        if (hasOnlyIds) { // Redis keeps their order
             List<Client> named = Stream.of(call.arguments())
                     .skip(3)
                     .flatMap(id -> clientOfId(id, Client.of(call)))
                     .toList();
             RepeatedNames.check(named);
             writeLines(named.stream().map(client -> ClientLine.of(client, call.nowMs())), call.reply());
-        } else if (call.count() == 2) {
-            report(call, client -> true);
         } else {
-            throw CommandException.syntax();
+            report(
+                    call,
+                    ClientFilter.parse(call, false, parts.node().get().access().users()));
         }
     }
 
     /** Lists clients on the thread for reports. The caller's line is made now, while its buffers have this request. */
-    private void report(Call call, Predicate<Client> isListed) {
+    private void report(Call call, ClientFilter filter) {
         Client caller = Client.of(call);
         long nowMs = call.nowMs();
         String ownLine = ClientLine.of(caller, nowMs);
         parts.slowReplies().answer(call, reply -> {
-            Stream<Client> listed = inOrder()
-                    .filter(client -> ClientFilter.isVisible(client, caller))
-                    .filter(isListed);
+            Stream<Client> listed = inOrder().filter(client -> filter.matches(client, caller));
             writeLines(listed.map(client -> client == caller ? ownLine : ClientLine.of(client, nowMs)), reply);
         });
     }
@@ -242,7 +246,7 @@ public final class ClientCommands {
         boolean oldForm = call.count() == 3;
         ClientFilter filter = oldForm
                 ? ClientFilter.ofAddress(call.argument(2))
-                : ClientFilter.parse(call, 2, parts.node().get().access().users());
+                : ClientFilter.parse(call, true, parts.node().get().access().users());
         int killed = 0;
         for (Client client : filter.candidates(clients())) {
             if (filter.matches(client, caller)) {
@@ -323,6 +327,22 @@ public final class ClientCommands {
             throw new CommandException("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3. Send HELLO 3 first.");
         }
         clients().hearsMoves(Client.of(call), on);
+        call.reply().ok();
+    }
+
+    /** Ignores unknown capabilities, so that clients may name those of later versions. */
+    private static void capabilities(Call call) {
+        if (Stream.of(call.arguments()).skip(2).anyMatch(word -> Arguments.is(word, "redirect"))) {
+            Client.of(call).followsRedirects(true);
+        }
+        call.reply().ok();
+    }
+
+    private static void importSource(Call call) {
+        if (!call.databases().isImporting() && !Arguments.is(call.argument(2), "off")) {
+            throw new CommandException("ERR Server is not in import mode");
+        }
+        Client.of(call).importSource(onOrOff(call.argument(2)));
         call.reply().ok();
     }
 

@@ -219,6 +219,7 @@ public final class ConnectionCommands {
         client.readOnly(false);
         client.noEvict(false);
         client.noTouch(false);
+        client.importSource(false);
         client.replies(Client.Replies.ON);
         client.protocol(OLDEST_PROTOCOL);
         access().logOut(client);

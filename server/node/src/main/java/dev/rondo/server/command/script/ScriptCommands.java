@@ -60,6 +60,10 @@ public final class ScriptCommands {
                                         .flags(Flag.ALLOW_BUSY)
                                         .tips("request_policy:all_shards", "response_policy:one_succeeded")
                                         .runs(this::kill),
+                                sub("show", 3)
+                                        .flags(Flag.STALE)
+                                        .routing(Routing.CLUSTER_STATE)
+                                        .runs(this::show),
                                 sub("debug", 3).routing(Routing.CONNECTION).runs(ScriptCommands::debug),
                                 sub("load", 3)
                                         .flags(Flag.STALE)
@@ -104,7 +108,9 @@ public final class ScriptCommands {
                 "KILL",
                 "End the scripts that take too long and have not written.",
                 "LOAD <script>",
-                "Put a script into the cache without running it.");
+                "Put a script into the cache without running it.",
+                "SHOW <sha1>",
+                "Return the source of a script in the cache.");
     }
 
     // ---- EVAL ----
@@ -184,6 +190,14 @@ public final class ScriptCommands {
         for (int i = 2; i < call.count(); i++) {
             call.reply().integer(lanes.cache().source(Ascii.string(call.argument(i))) == null ? 0 : 1);
         }
+    }
+
+    private void show(Call call) {
+        byte[] source = lanes.cache().source(Ascii.string(call.argument(2)));
+        if (source == null) {
+            throw new CommandException("NOSCRIPT No matching script.");
+        }
+        call.reply().bulk(source);
     }
 
     private void flush(Call call) {

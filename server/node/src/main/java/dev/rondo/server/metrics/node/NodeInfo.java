@@ -127,7 +127,8 @@ public final class NodeInfo {
                 .add(InfoSection.of("Errorstats", this::errorStats))
                 .addOnRequest(InfoSection.of("Latencystats", this::latencyStats))
                 .add(InfoSection.of("Cluster", text -> text.field("cluster_enabled", isCluster())))
-                .add(InfoSection.of("Keyspace", this::keyspace));
+                .add(InfoSection.of("Keyspace", this::keyspace))
+                .addByName(new KeySizes(() -> node.get().databases()));
     }
 
     /**
@@ -419,7 +420,9 @@ public final class NodeInfo {
         text.field("acl_access_denied_auth", refusals.count(Denial.Reason.AUTH))
                 .field("acl_access_denied_cmd", refusals.count(Denial.Reason.COMMAND))
                 .field("acl_access_denied_key", refusals.count(Denial.Reason.KEY))
-                .field("acl_access_denied_channel", refusals.count(Denial.Reason.CHANNEL));
+                .field("acl_access_denied_channel", refusals.count(Denial.Reason.CHANNEL))
+                .field("acl_access_denied_tls_cert", refusals.count(Denial.Reason.TLS_CERT))
+                .field("acl_access_denied_db", refusals.count(Denial.Reason.DATABASE));
     }
 
     /** Identifies this process. */

@@ -70,12 +70,13 @@ public final class ClientTls {
         SslContextBuilder builder = SslContextBuilder.forClient()
                 .sslProvider(SslProvider.JDK) // Jedis needs sockets of the JVM
                 .endpointIdentificationAlgorithm(hostCheck);
+        List<X509Certificate> trusted = authorities == null ? List.of() : certificates(authorities);
         if (authorities != null) {
-            builder.trustManager(certificates(authorities));
+            builder.trustManager(trusted);
         }
         if (certificates != null) {
             List<X509Certificate> chain = certificates(certificates);
-            builder.keyManager(Pem.keyOf(chain.get(0), key, keyPassword), chain);
+            builder.keyManager(Pem.keyOf(chain.get(0), key, keyPassword), Pem.completed(chain, trusted));
         }
         return builder;
     }

@@ -1,9 +1,6 @@
 package dev.rondo.server.net.tls;
 
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -15,35 +12,20 @@ import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Reads keys and certificates in PEM format, as OpenSSL writes them. The JVM reads private keys only in PKCS #8 format.
- * So this class converts the older formats PKCS #1 (RSA) and SEC 1 (elliptic curves) to PKCS #8. Pure functions.
+ * Reads keys and certificates in PEM format, as OpenSSL writes them. The JVM reads only keys in PKCS #8 format,
+ * and knows few of their ciphers. Bouncy Castle converts the others. Pure functions.
  *
  * @see <a href="https://www.rfc-editor.org/rfc/rfc7468">RFC 7468</a>
  */
 final class Pem {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
-
-    private static final int INTEGER = 0x02;
-    private static final int OCTET_STRING = 0x04;
-    private static final int SEQUENCE = 0x30;
-    private static final int CURVE = 0xa0;
-    /** The version of a key in the form of PKCS #8. */
-    private static final byte[] VERSION = HexFormat.of().parseHex("020100");
-    /** The identifier of RSA, with its empty parameters. */
-    private static final byte[] RSA = HexFormat.of().parseHex("06092a864886f70d0101010500");
-    /** The identifier of elliptic curves. The curve follows. */
-    private static final byte[] ELLIPTIC = HexFormat.of().parseHex("06072a8648ce3d0201");
 
     private Pem() {}
 
@@ -76,21 +58,11 @@ final class Pem {
                 .filter(each -> each.group(1).endsWith("PRIVATE KEY"))
                 .findFirst()
                 .orElseThrow(() -> new TlsException("it has no private key in the PEM form"));
-        if (block.group(2).contains("Proc-Type:")) {
-            throw new TlsException("the key is encrypted in an old form; convert it with openssl pkcs8 -topk8");
-        }
-        byte[] bytes = bytes(block);
+        byte[] key =
+                block.group(1).equals("PRIVATE KEY") ? bytes(block) : KeyConversion.toPkcs8(block.group(), password);
         try {
-            PKCS8EncodedKeySpec key =
-                    switch (block.group(1)) {
-                        case "PRIVATE KEY" -> new PKCS8EncodedKeySpec(bytes);
-                        case "ENCRYPTED PRIVATE KEY" -> decrypted(bytes, password);
-                        case "RSA PRIVATE KEY" -> inPkcs8(RSA, bytes);
-                        case "EC PRIVATE KEY" -> inPkcs8(concat(ELLIPTIC, curve(bytes)), bytes);
-                        default -> throw new TlsException("it has a key of an unknown kind: " + block.group(1));
-                    };
-            return KeyFactory.getInstance(algorithm).generatePrivate(key);
-        } catch (GeneralSecurityException | BufferUnderflowException e) {
+            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(key));
+        } catch (GeneralSecurityException e) {
             throw new TlsException("it has no usable private key of the kind " + algorithm, e);
         }
     }
@@ -103,82 +75,32 @@ final class Pem {
         }
     }
 
-    private static PKCS8EncodedKeySpec decrypted(byte[] bytes, String password) throws TlsException {
-        if (password.isEmpty()) {
-            throw new TlsException("the key is encrypted; set tls-key-file-pass");
+    /** Appends the intermediate authorities that a chain lacks, as OpenSSL does. Prefers those that last longest. */
+    static List<X509Certificate> completed(List<X509Certificate> chain, List<X509Certificate> authorities) {
+        List<X509Certificate> all = new ArrayList<>(chain);
+        while (true) {
+            X509Certificate last = all.get(all.size() - 1);
+            X509Certificate issuer = authorities.stream()
+                    .filter(each -> !all.contains(each) && hasSigned(each, last))
+                    .max(Comparator.comparing(X509Certificate::getNotAfter))
+                    .orElse(null);
+            if (issuer == null || hasSigned(issuer, issuer)) {
+                return all;
+            }
+            all.add(issuer);
+        }
+    }
+
+    private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {
+        if (!issuer.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
         }
         try {
-            EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(bytes);
-            // Only the parameters name the algorithm of the newer scheme, PBES2.
-            String scheme = info.getAlgName().startsWith("PBEWith")
-                    ? info.getAlgName()
-                    : info.getAlgParameters().toString();
-            Cipher cipher = Cipher.getInstance(scheme);
-            PBEKeySpec secret = new PBEKeySpec(password.toCharArray());
-            cipher.init(
-                    Cipher.DECRYPT_MODE,
-                    SecretKeyFactory.getInstance(scheme).generateSecret(secret),
-                    info.getAlgParameters());
-            return info.getKeySpec(cipher);
-        } catch (GeneralSecurityException | IOException e) {
-            throw new TlsException("the key can't be decrypted with tls-key-file-pass", e);
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
         }
-    }
-
-    // ---- DER ----
-
-    private static PKCS8EncodedKeySpec inPkcs8(byte[] algorithm, byte[] key) {
-        return new PKCS8EncodedKeySpec(
-                element(SEQUENCE, concat(VERSION, element(SEQUENCE, algorithm), element(OCTET_STRING, key))));
-    }
-
-    /** The identifier of the curve in a key in the form of SEC 1. */
-    private static byte[] curve(byte[] key) throws TlsException {
-        ByteBuffer parts = content(ByteBuffer.wrap(key), SEQUENCE);
-        content(parts, INTEGER);
-        content(parts, OCTET_STRING);
-        ByteBuffer curve = content(parts, CURVE);
-        byte[] bytes = new byte[curve.remaining()];
-        curve.get(bytes);
-        return bytes;
-    }
-
-    /** Reads an element and returns its content. */
-    private static ByteBuffer content(ByteBuffer in, int tag) throws TlsException {
-        int found = in.get() & 0xff;
-        int length = in.get() & 0xff;
-        for (int more = length > 0x80 ? length - 0x80 : 0, i = 0; i < more; i++) {
-            length = (i == 0 ? 0 : length << 8) | in.get() & 0xff;
-        }
-        if (found != tag || length < 0 || length > in.remaining()) {
-            throw new TlsException("it has a damaged private key");
-        }
-        ByteBuffer content = in.slice(in.position(), length);
-        in.position(in.position() + length);
-        return content;
-    }
-
-    /** An element of less than 64 KB, with the shortest form of its length. */
-    private static byte[] element(int tag, byte[] content) {
-        int length = content.length;
-        if (length < 0x80) {
-            return concat(new byte[] {(byte) tag, (byte) length}, content);
-        }
-        return length < 0x100
-                ? concat(new byte[] {(byte) tag, (byte) 0x81, (byte) length}, content)
-                : concat(new byte[] {(byte) tag, (byte) 0x82, (byte) (length >> 8), (byte) length}, content);
-    }
-
-    private static byte[] concat(byte[]... parts) {
-        int size = 0;
-        for (byte[] part : parts) {
-            size += part.length;
-        }
-        ByteBuffer all = ByteBuffer.allocate(size);
-        for (byte[] part : parts) {
-            all.put(part);
-        }
-        return all.array();
     }
 
     /** Like {@link #privateKey}, and checks that the key belongs to the certificate. */

@@ -30,11 +30,13 @@ public final class ServerTls {
     private final SslContext context;
     private final X509Certificate certificate;
     private final boolean prefersOwnCiphers;
+    private final UserField userField;
 
-    private ServerTls(SslContext context, X509Certificate certificate, boolean prefersOwnCiphers) {
+    private ServerTls(SslContext context, X509Certificate certificate, TlsSettings settings) {
         this.context = context;
         this.certificate = certificate;
-        this.prefersOwnCiphers = prefersOwnCiphers;
+        this.prefersOwnCiphers = settings.prefersOwnCiphers();
+        this.userField = settings.userField();
     }
 
     /**
@@ -45,21 +47,23 @@ public final class ServerTls {
     public static ServerTls of(TlsSettings settings) throws TlsException {
         List<X509Certificate> chain = certificates("tls-cert-file", settings.certificates());
         X509Certificate certificate = chain.get(0);
-        SslContextBuilder builder = SslContextBuilder.forServer(key(settings, certificate), chain)
+        List<X509Certificate> authorities = new ArrayList<>();
+        for (String text : settings.authorities()) {
+            authorities.addAll(certificates("tls-ca-cert-file", text));
+        }
+        SslContextBuilder builder = SslContextBuilder.forServer(
+                        key(settings, certificate), Pem.completed(chain, authorities))
                 .sessionCacheSize(settings.sessionCacheSize())
                 .sessionTimeout(settings.sessionSeconds());
         if (settings.clients() != TlsSettings.Clients.WITHOUT_CERTIFICATE) {
-            List<X509Certificate> authorities = new ArrayList<>();
-            for (String text : settings.authorities()) {
-                authorities.addAll(certificates("tls-ca-cert-file", text));
-            }
+
             builder.trustManager(authorities)
                     .clientAuth(
                             settings.clients() == TlsSettings.Clients.WITH_CERTIFICATE
                                     ? ClientAuth.REQUIRE
                                     : ClientAuth.OPTIONAL);
         }
-        return new ServerTls(build(builder, settings), certificate, settings.prefersOwnCiphers());
+        return new ServerTls(build(builder, settings), certificate, settings);
     }
 
     /** Builds either side of TLS with the protocols and cipher suites of the settings. */
@@ -126,16 +130,20 @@ public final class ServerTls {
     /**
      * Checks the dates of a client's certificate, if it has one. The JVM does not do so if the certificate is itself
      * among those of the authorities, or when the client resumes a session.
+     *
+     * @return the users that the certificate names
      */
-    public static void checkDates(SslHandler ofClient) throws CertificateException {
+    public List<String> identify(SslHandler ofClient) throws CertificateException {
         try {
             Certificate[] chain = ofClient.engine().getSession().getPeerCertificates();
             if (chain[0] instanceof X509Certificate certificate) {
                 certificate.checkValidity();
+                return userField.namesIn(certificate);
             }
         } catch (SSLPeerUnverifiedException e) {
             // the client has none, and needs none
         }
+        return List.of();
     }
 
     /** The certificate that clients see. */

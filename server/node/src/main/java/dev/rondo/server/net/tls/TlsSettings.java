@@ -11,6 +11,7 @@ import java.util.List;
  * @param keyPassword for an encrypted key
  * @param authorities certificates of the authorities that sign the certificates of the other side
  * @param clients who needs a certificate
+ * @param userField the part of their certificates that names a user
  * @param protocols names separated by blanks; empty = those that the JVM regards as secure
  * @param ciphers suites up to TLS 1.2, in the form of OpenSSL; empty = those with forward secrecy
  * @param ciphersuites suites of TLS 1.3, separated by colons; empty = all
@@ -24,6 +25,7 @@ public record TlsSettings(
         String keyPassword,
         List<String> authorities,
         Clients clients,
+        UserField userField,
         String protocols,
         String ciphers,
         String ciphersuites,

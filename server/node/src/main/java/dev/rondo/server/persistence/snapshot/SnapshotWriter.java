@@ -71,6 +71,7 @@ public final class SnapshotWriter {
     private final Databases databases;
     private final SnapshotSource source;
     private volatile @Nullable Work present; // changed under the monitor of this
+    private @Nullable Thread background; // of the last start; guarded by this
 
     public SnapshotWriter(Config config, Databases databases, SnapshotSource source) {
         this.config = config;
@@ -99,6 +100,7 @@ public final class SnapshotWriter {
                 threadName);
         thread.setDaemon(true);
         Work work = new Work(purpose, thread);
+        background = thread;
         thread.start(); // if this fails, nothing is in progress
         present = work;
         return true;
@@ -234,6 +236,15 @@ public final class SnapshotWriter {
         if (present != null) {
             present.thread.interrupt();
         }
+    }
+
+    /** Like {@link #interrupt}, but only for a snapshot that {@link #start} has begun. Returns whether there is one. */
+    synchronized boolean interruptBackgroundSnapshot() {
+        boolean isRunning = present != null && present.thread == background && present() == Purpose.SNAPSHOT;
+        if (isRunning) {
+            interrupt();
+        }
+        return isRunning;
     }
 
     /** Gives up the file that is being written, and waits until it is deleted. */

@@ -175,6 +175,18 @@ public final class Snapshots {
         isScheduled = true;
     }
 
+    /** Takes {@link #schedule} back. Returns false if no snapshot is scheduled. */
+    public synchronized boolean unschedule() {
+        boolean wasScheduled = isScheduled;
+        isScheduled = false;
+        return wasScheduled;
+    }
+
+    /** Gives up the snapshot in the background, without waiting for its end. Returns false if there is none. */
+    public boolean cancel() {
+        return writer.interruptBackgroundSnapshot();
+    }
+
     /** Called ten times a second. Starts a snapshot that is scheduled, or one at a save point. */
     public synchronized void tick() {
         long changes = changesSinceSave();

@@ -82,7 +82,7 @@ final class SentinelAccess {
         }
         User user = (client.account == null ? users.defaultAccount() : client.account).user();
         CommandSpec failover = requireNonNull(node.commands().find("failover"));
-        if (!node.access().mayRun(user, failover, new byte[][] {Ascii.bytes("failover")})) {
+        if (!node.access().mayRun(user, 0, failover, new byte[][] {Ascii.bytes("failover")})) {
             throw new CommandException(
                     "NOPERM User " + user.name() + " has no permissions to run the 'failover' command");
         }

@@ -402,4 +402,25 @@ class AclCommandsTest {
         assertInstanceOf(Long.class, fields.get("entry-id"));
         assertTrue((Long) fields.get("timestamp-last-updated") >= (Long) fields.get("timestamp-created"));
     }
+
+    @Test
+    void aUserStaysInItsDatabases() {
+        Err denied = new Err("NOPERM No permissions to access database");
+        logIn("~*", "+@all", "db=2,1", "(db=3 ~* +select +get)");
+        assertTrue(String.valueOf(admin.call("ACL", "LIST")).contains("resetchannels db=1,2 +@all"));
+        assertEquals(denied, alice.call("GET", "a"));
+        assertEquals(denied, alice.call("KEYS", "*"));
+        alice.call("MULTI");
+        alice.call("SELECT", "1");
+        alice.call("SET", "a", "1");
+        assertEquals(List.of("OK", "OK"), alice.call("EXEC"));
+        for (String request : List.of("SELECT 0", "MOVE a 0", "COPY a b DB 2 DB 0", "SWAPDB 1 0", "FLUSHALL", "SYNC")) {
+            assertEquals(denied, alice.call(request.split(" ")), request);
+        }
+        assertTrue(String.valueOf(alice.call("EVAL", "redis.call('select', 3) redis.call('set', 'a', 1)", "0"))
+                .contains("ACL failure in script"));
+        assertEquals(1L, alice.call("MOVE", "a", "2"));
+        admin.call("ACL", "SETUSER", "alice", "alldbs");
+        assertEquals("OK", alice.call("FLUSHALL"));
+    }
 }

@@ -10,6 +10,7 @@ import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -176,5 +177,21 @@ class ServerCommandsTest {
         client.send("SHUTDOWN", "NOSAVE");
         assertTrue(client.isClosedByServer());
         assertEquals(0, node.awaitStop());
+    }
+
+    @Test
+    void withLrmOnlyAChangeResetsTheIdleTime() {
+        AtomicLong nowMs = new AtomicLong(1_000_000);
+        try (PlainNode own = PlainNode.withClock(nowMs::get)) {
+            WireClient user = own.connect();
+            user.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lrm");
+            user.call("SADD", "a", "1");
+            nowMs.addAndGet(5000);
+            user.call("SMEMBERS", "a");
+            user.call("SADD", "a", "1");
+            assertEquals(5L, user.call("OBJECT", "IDLETIME", "a"));
+            user.call("SADD", "a", "2");
+            assertEquals(0L, user.call("OBJECT", "IDLETIME", "a"));
+        }
     }
 }

@@ -22,9 +22,11 @@ import org.junit.jupiter.api.Test;
 
 /** CLIENT and its subcommands, as seen on the wire. */
 class ClientCommandsTest {
-    private static final List<String> FIELDS_OF_REDIS_7_2 =
-            List.of(("id addr laddr fd name age idle flags db sub psub ssub multi qbuf qbuf-free argv-mem multi-mem rbs"
-                            + " rbp obl oll omem tot-mem events cmd user redir resp lib-name lib-ver")
+    private static final List<String> FIELDS_OF_REDIS =
+            List.of(("id addr laddr fd name age idle flags db sub psub ssub multi watch qbuf qbuf-free argv-mem"
+                            + " multi-mem rbs rbp obl oll omem omem-shared omem-unshared tot-mem events cmd user redir"
+                            + " resp lib-name lib-ver io-thread tot-net-in tot-net-out tot-cmds read-events"
+                            + " avg-pipeline-len-sum avg-pipeline-len-cnt")
                     .split(" "));
 
     private static PlainNode node;
@@ -66,8 +68,10 @@ class ClientCommandsTest {
         client.call("CLIENT", "SETINFO", "LIB-NAME", "wire");
         client.call("CLIENT", "SETINFO", "lib-ver", "1.2");
         Map<String, String> fields = fields(client.call("CLIENT", "INFO"));
-        assertEquals(FIELDS_OF_REDIS_7_2, List.copyOf(fields.keySet()));
+        assertEquals(FIELDS_OF_REDIS, List.copyOf(fields.keySet()));
         assertEquals("me", fields.get("name"));
+        assertEquals("3", fields.get("tot-cmds"));
+        assertEquals("15", fields.get("tot-net-out"));
         assertEquals("wire", fields.get("lib-name"));
         assertEquals("1.2", fields.get("lib-ver"));
         assertEquals(client.address(), fields.get("addr"));
@@ -284,5 +288,46 @@ class ClientCommandsTest {
         assertTrue(lines.contains("SETNAME <name>"));
         assertEquals(new Err("ERR unknown subcommand 'NOPE'. Try CLIENT HELP."), client.call("CLIENT", "NOPE"));
         assertFalse(lines.isEmpty());
+    }
+
+    @Test
+    void eachFilterHasItsOpposite() {
+        other.call("CLIENT", "SETNAME", "chosen");
+        other.call("CLIENT", "SETINFO", "LIB-NAME", "lib");
+        other.call("CLIENT", "CAPA", "later", "redirect");
+        other.call("CLIENT", "NO-TOUCH", "ON");
+        other.call("SELECT", "3");
+        String both =
+                "CLIENT LIST ID " + client.call("CLIENT", "ID") + " " + other.call("CLIENT", "ID") + " IP 127.0.0.1 ";
+        for (String filter :
+                List.of("NAME chosen", "LIB-NAME lib", "CAPA r", "FLAGS T", "DB 3", "ADDR " + other.address())) {
+            assertEquals(List.of(other.address()), addresses(both + filter), filter);
+            assertEquals(List.of(client.address()), addresses(both + "NOT-" + filter), filter);
+        }
+        assertEquals(List.of(other.address()), addresses(both + "NOT-ID " + client.call("CLIENT", "ID")));
+        assertEquals(0L, client.call("CLIENT", "KILL", "MAXAGE", "100000"));
+        assertEquals(
+                new Err("ERR Unknown flags found in the NOT-FLAGS filter: z"),
+                client.call("CLIENT", "KILL", "NOT-FLAGS", "z"));
+        assertEquals(1L, client.call("CLIENT", "KILL", "NAME", "chosen"));
+    }
+
+    private List<String> addresses(String request) {
+        return ((String) client.call(request.split(" ")))
+                .lines()
+                .map(line -> fields(line).get("addr"))
+                .toList();
+    }
+
+    @Test
+    void inImportModeOnlyTheSourceSeesExpiredKeys() {
+        assertEquals(new Err("ERR Server is not in import mode"), client.call("CLIENT", "IMPORT-SOURCE", "ON"));
+        client.call("CONFIG", "SET", "import-mode", "yes");
+        client.call("CLIENT", "IMPORT-SOURCE", "ON");
+        client.call("SET", "imported", "1", "PXAT", "5");
+        assertEquals(0L, other.call("EXISTS", "imported"));
+        assertEquals(2L, client.call("INCR", "imported"));
+        client.call("CONFIG", "SET", "import-mode", "no");
+        assertEquals(0L, client.call("EXISTS", "imported"));
     }
 }

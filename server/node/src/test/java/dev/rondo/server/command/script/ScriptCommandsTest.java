@@ -303,4 +303,15 @@ class ScriptCommandsTest {
                         + " NOSAVE command."),
                 other.call("SCRIPT", "KILL"));
     }
+
+    @Test
+    void scriptsHaveTheNamesOfValkeyAndOfRedis8() {
+        String script = "cjson.decode_array_with_array_mt(true)"
+                + " return server.call('echo', cjson.encode(cjson.decode('[[],{}]')))";
+        assertEquals("[[],{}]", client.call("EVAL", script, "0"));
+        assertEquals(script, client.call("SCRIPT", "SHOW", (String) client.call("SCRIPT", "LOAD", script)));
+        assertEquals(
+                "valkey",
+                client.call("FUNCTION", "LOAD", "#!lua name=valkey\nserver.register_function('v', function() end)"));
+    }
 }

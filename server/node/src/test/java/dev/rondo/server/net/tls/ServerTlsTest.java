@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.net.tls.TlsSettings.Clients;
 import io.netty.buffer.ByteBufAllocator;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +40,7 @@ class ServerTlsTest {
                 password,
                 authorities,
                 Clients.WITH_CERTIFICATE,
+                UserField.OFF,
                 protocols,
                 ciphers,
                 "",
@@ -78,6 +82,12 @@ class ServerTlsTest {
         with("rsa.crt", "rsa.key", "");
         with("rsa.crt", "pkcs1.key", "");
         with("ed.crt", "ed.key", "");
+        authority.run(
+                List.of("req -x509 -newkey ed25519 -keyout req.key -out req.crt -subj /CN=req -passout pass:s3cret"
+                        .split(" ")));
+        with("req.crt", "req.key", "s3cret");
+        authority.run("ec", "-in", "server.key", "-aes256", "-out", "old.key", "-passout", "pass:s3cret");
+        with("server.crt", "old.key", "s3cret");
         assertEquals(
                 "tls-key-file: the key is encrypted; set tls-key-file-pass",
                 refusal("server.crt", "encrypted.key", ""));
@@ -117,5 +127,29 @@ class ServerTlsTest {
         for (String suite : suites) { // those of TLS 1.3 name no key exchange, and always have it
             assertTrue(!suite.contains("_WITH_") || suite.contains("DHE_"), suite);
         }
+    }
+
+    @Test
+    void aChainIsCompletedFromTheAuthorities() throws TlsException {
+        authority.run(List.of(
+                "x509 -req -in server.csr -out leaf.crt -CA other.crt -CAkey other.key -CAcreateserial".split(" ")));
+        assertEquals(
+                read("leaf.crt", "other.crt"),
+                Pem.completed(read("leaf.crt"), read("ca.crt", "server.crt", "other.crt")));
+    }
+
+    @Test
+    void aUserIsNamedByTheChosenField() throws Exception {
+        authority.run(
+                List.of("req -x509 -key server.key -out named.crt -subj /O=x,CN=admin/CN=app".split(" ")),
+                "-addext",
+                "subjectAltName=DNS:host,URI:spiffe://a/b");
+        assertEquals(List.of("app"), UserField.CN.namesIn(read("named.crt").get(0)));
+        assertEquals(
+                List.of("spiffe://a/b"), UserField.URI.namesIn(read("named.crt").get(0)));
+    }
+
+    private static List<X509Certificate> read(String... files) throws TlsException {
+        return Pem.certificates(Stream.of(files).map(authority::text).collect(Collectors.joining()));
     }
 }

@@ -41,6 +41,7 @@ final class KeyspaceCommands {
                         .aofReplay(call -> replayFlush(call, call.keyspace()))
                         .runs(SlotScope.reporting(KeyspaceCommands::flushDb)),
                 flush("flushall")
+                        .flags(Flag.ALL_DATABASES)
                         .aofReplay(call -> call.databases().existing().forEach(each -> replayFlush(call, each)))
                         .runs(SlotScope.reporting(KeyspaceCommands::flushAll)),
                 command("swapdb", 3)

@@ -8,8 +8,8 @@ import dev.rondo.server.command.Caller;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeyScan;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.command.Scan;
@@ -17,24 +17,17 @@ import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.encoding.Glob;
-import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that find keys: KEYS, SCAN and RANDOMKEY. They search the slots that this node serves as primary. */
 final class ScanCommands {
     private static final String NOT_AT_REPLICA_PORT =
             "ERR The copies here are not all copies of one primary, so SCAN works only at the primaries' ports";
-
-    /** Maximum number of buckets to visit before the slot's lock is released for a moment. */
-    private static final int BUCKETS_PER_LOCK = 256;
 
     private ScanCommands() {}
 
@@ -100,7 +93,7 @@ final class ScanCommands {
     private static byte @Nullable [] randomKey(Call call, Slot slot) {
         call.servedSlots().checkVacant(slot);
         Entry entry = call.database().random(slot, call.random());
-        if (entry != null && call.databases().isReadOnly()) {
+        if (entry != null && call.databases().keepsExpired()) {
             return entry.name(); // expired keys stay here, so the search for another one might never end
         }
         return entry == null || call.peek(slot, entry.name()) == null ? null : entry.name();
@@ -128,100 +121,7 @@ final class ScanCommands {
         ScanCursor from = ScanCursor.of(ScanOptions.cursor(call.argument(1)));
         ScanOptions options = ScanOptions.ofScan(call.arguments());
         Scan scan = new Scan(options);
-        List<byte[]> expired = new ArrayList<>(0);
-        Consumer<Entry> visitor = entry -> {
-            if (!scan.meets(entry.name())) {
-                return;
-            }
-            if (entry.isExpired(call.expiryTimeMs())) {
-                expired.add(entry.name());
-            } else if (isOfType(entry, options.type())) {
-                scan.add(entry.name());
-            }
-        };
-        ScanCursor next = scan(call, from, scan, call.database().filter(visitor), expired);
-        call.seenRange(from.slot(), next == null ? KeySlot.SLOTS - 1 : next.slot());
-        if (from.isGuided()) {
-            checkStillServed(call.keyspace(), from.slot(), next == null ? KeySlot.SLOTS : next.slot());
-        }
+        ScanCursor next = KeyScan.run(call, scan, options.type(), from, KeySlot.SLOTS - 1);
         scan.answer(call.reply(), next == null ? 0 : next.number());
-    }
-
-    /** A majority confirms only the slots that this node still serves. The others may have seemed empty by mistake. */
-    private static void checkStillServed(Keyspace keyspace, int first, int end) {
-        for (int i = first; i < end; i++) {
-            if (!keyspace.slot(i).isServed()) {
-                throw new CommandException(Errors.SLOT_NOT_SERVED);
-            }
-        }
-    }
-
-    private static boolean isOfType(Entry entry, @Nullable String type) {
-        return type == null || entry.type().redisName().equalsIgnoreCase(type);
-    }
-
-    /**
-     * Visits keys from a cursor on, through as many slots as necessary. Returns the next cursor; null at the end.
-     *
-     * @param expired the expired keys that the visitor has found; this method removes them
-     */
-    private static @Nullable ScanCursor scan(
-            Call call, ScanCursor from, Scan scan, Consumer<Entry> visitor, List<byte[]> expired) {
-        int index = from.slot();
-        long position = from.position();
-        while (true) {
-            Slot slot = position == 0
-                    ? next(call.database(), index, from.isGuided())
-                    : call.keyspace().slot(index);
-            if (slot == null) {
-                return null;
-            }
-            index = slot.index();
-            if (position == 0 && !slot.isServed()) { // needs neither a lock nor a cursor
-                if (from.isGuided()) {
-                    return atOtherNode(from, index);
-                }
-                index++;
-            } else if (scan.isOver()) {
-                return from.at(index, position);
-            } else {
-                long start = position;
-                Long next = call.servedSlots().in(slot, locked -> {
-                    long end = scan.walk(start, cursor -> locked.scan(cursor, visitor), BUCKETS_PER_LOCK);
-                    if (!locked.isOccupied() || locked.isHalfDone()) { // a reserved slot must not change
-                        expired.forEach(key -> call.peek(locked, key));
-                    }
-                    expired.clear();
-                    return end;
-                });
-                if (next == null && from.isGuided()) {
-                    return atOtherNode(from, index);
-                }
-                position = next == null ? 0 : next; // null: this node no longer serves the slot
-                index += position == 0 ? 1 : 0;
-            }
-        }
-    }
-
-    /** The next slot with keys. A guided scan also stops at parked slots and those of others. Null at the end. */
-    private static @Nullable Slot next(Database database, int from, boolean isGuided) {
-        if (!isGuided) {
-            return database.nextWithKeys(from);
-        }
-        for (int i = from; i < KeySlot.SLOTS; i++) {
-            Slot slot = database.keyspace().slot(i);
-            // In this order, because a slot that is given up is emptied later.
-            if (database.mayHaveKeys(slot) || !slot.isPrimary()) {
-                return slot;
-            }
-        }
-        return null;
-    }
-
-    private static ScanCursor atOtherNode(ScanCursor from, int slot) {
-        if (slot == from.slot()) {
-            throw new CommandException("TRYAGAIN This node does not serve slot " + slot);
-        }
-        return from.at(slot, 0);
     }
 }

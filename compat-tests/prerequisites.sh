@@ -78,6 +78,15 @@ install_python_client() {
         python_client="Not tried: redis-py and Celery. For that, install python3-redis, 4.1 or newer, and python3-celery."
 }
 
+# Installs a redis-py that speaks RESP3, for ModulesIT. Sets $python_resp3 to why it is not tried, or to nothing.
+install_newer_redis_py() {
+    python_resp3=
+    [ -n "$python_client" ] || [ -d "$root/target/redis-py/redis" ] ||
+        timeout -k 5 60 "$RONDO_PYTHON" -m pip install -q --retries 0 --no-deps --target "$root/target/redis-py" \
+            redis==8.1.0 >"$root/target/pip.log" 2>&1 </dev/null ||
+        python_resp3="Not tried: redis-py with RESP3. pip could not install it; see $root/target/pip.log"
+}
+
 # Sets $RONDO_PYTHON to a Python that has some modules: find_python MODULE,...
 # The system's package is for the system's Python, which need not be the first in the path.
 find_python() {

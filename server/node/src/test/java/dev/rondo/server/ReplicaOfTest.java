@@ -94,7 +94,7 @@ class ReplicaOfTest {
 
     @Test
     void whatCannotBeAppliedHaltsUntilTheNextReplicaOf() throws IOException {
-        for (String command : List.of("JSON.SET k $ 1", "EVAL return 0", "SHUTDOWN", "SET k")) {
+        for (String command : List.of("TS.ADD k 1 1", "EVAL return 0", "SHUTDOWN", "SET k")) {
             follow(client);
             source.send("MULTI", "SET half 1", command, "EXEC");
             await(client, "INFO replication", "which can't be followed\r\nmaster_link_halted:1");

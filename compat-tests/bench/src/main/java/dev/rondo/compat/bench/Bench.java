@@ -32,7 +32,7 @@ import picocli.CommandLine.Spec;
         },
         description = "Measures Rondo beside the newest Valkey or Redis on the PATH, and prints tables in Markdown.")
 public final class Bench implements Callable<Integer> {
-    private static final int INFO_CALLS_PER_ROUND = 1000;
+    private static final int CALLS_PER_ROUND = 1000;
     /** Policies get the memory divided by this, since each of eight caches must be filled several times. */
     private static final int POLICY_DIVISOR = 8;
 
@@ -49,7 +49,8 @@ public final class Bench implements Callable<Integer> {
         LARGE,
         SMALL,
         POLICIES,
-        INFO;
+        INFO,
+        JSON;
 
         @Override
         public String toString() {
@@ -146,7 +147,8 @@ public final class Bench implements Callable<Integer> {
             case LARGE -> loads.large();
             case SMALL -> loads.small(baseline);
             case POLICIES -> PolicyBench.run(servers.withMemory(servers.maxmemoryBytes() / POLICY_DIVISOR), report);
-            case INFO -> InfoBench.run(servers, rounds * INFO_CALLS_PER_ROUND, report);
+            case INFO -> InfoBench.run(servers, rounds * CALLS_PER_ROUND, report);
+            case JSON -> JsonBench.run(servers, rounds * CALLS_PER_ROUND, report);
         }
     }
 }

@@ -67,6 +67,8 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
 
     public static final Routing SUBSCRIBERS = of(RequestPolicy.SUBSCRIBERS);
     public static final Routing BY_CURSOR = of(RequestPolicy.BY_CURSOR);
+    /** For a command with arguments after its keys. It has no tip, because clients would split it wrongly. */
+    public static final Routing MULTI_SHARD = of(RequestPolicy.MULTI_SHARD);
     /** For commands that show or change a single node. */
     public static final Routing ONE_NODE = unsupported(
             "ERR This command concerns one node. Send it to the client port of that node, not to a gateway");

@@ -24,12 +24,19 @@ public class ModuleCodec<V extends Value> implements ValueCodec<V> {
     }
 
     private final ModuleId id;
+    private final int newestVersion;
     private final BiConsumer<V, ModuleWriter> saver;
     private final Loader<V> loader;
 
     /** The saver writes the version in {@code id}. The loader reads that version and all older ones. */
     public ModuleCodec(ModuleId id, BiConsumer<V, ModuleWriter> saver, Loader<V> loader) {
+        this(id, id.version(), saver, loader);
+    }
+
+    /** For a loader that also reads versions after the one that the saver writes. */
+    public ModuleCodec(ModuleId id, int newestVersion, BiConsumer<V, ModuleWriter> saver, Loader<V> loader) {
         this.id = id;
+        this.newestVersion = newestVersion;
         this.saver = saver;
         this.loader = loader;
     }
@@ -74,7 +81,7 @@ public class ModuleCodec<V extends Value> implements ValueCodec<V> {
     @Override
     public final V read(int type, RdbReader in) throws RdbFormatException {
         ModuleReader fields = new ModuleReader(in);
-        if (fields.version() > id.version()) {
+        if (fields.version() > newestVersion) {
             throw new RdbFormatException(
                     "version " + fields.version() + " of the module type '" + id.name() + "', which is too new");
         }

@@ -38,6 +38,7 @@ class MultiShardRequestTest {
     void eachSlotHasOneCommand() {
         assertEquals(List.of("DEL {a}1 {a}2", "DEL b"), commands(split(words("DEL {a}1 b {a}2"))));
         assertEquals(List.of("MSET {a}1 x {a}2 z", "MSET b y"), commands(split(words("MSET {a}1 x b y {a}2 z"))));
+        assertEquals(List.of("JSON.MGET a $", "JSON.MGET b $"), commands(split(words("JSON.MGET a b $"))));
     }
 
     @Test

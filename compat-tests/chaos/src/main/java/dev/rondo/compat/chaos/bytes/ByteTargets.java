@@ -48,6 +48,7 @@ public final class ByteTargets {
             """
             string: STRLEN k|GETRANGE k 1 -2|BITCOUNT k|PFCOUNT k|PFADD k a
             string: APPEND k x|SETRANGE k 3 y|SETBIT k 9 1|INCR k
+            ReJSON-RL: JSON.GET k|JSON.RESP k|JSON.NUMINCRBY k $..* 1|JSON.ARRPOP k $..*|JSON.SET k a 1|JSON.DEL k ..a
             list: LRANGE k 0 -1|LINDEX k -1|LPOS k b|LINSERT k AFTER a b|LSET k 0 z|SORT k ALPHA|LREM k 0 a|LTRIM k 1 -2
             array: ARSCAN k 0 999|AROP k 0 999 SUM|ARLASTITEMS k 9|ARINFO k FULL|ARINSERT k a|ARRING k 3 b|ARDEL k 0
             MBbloom--: BF.MADD k a b c|BF.EXISTS k d|BF.INFO k|BF.DEBUG k|BF.SCANDUMP k 0|BF.LOADCHUNK k 3 ab
@@ -73,6 +74,7 @@ public final class ByteTargets {
                 new ByteTarget("requests", ProtocolException.class, 1, RequestPieces::take),
                 new ByteTarget("commands", NoRefusal.class, 256, this::runCommands),
                 new ByteTarget("patterns", NoRefusal.class, 1, ByteTargets::match),
+                new ByteTarget("json", NoRefusal.class, 1024, new JsonTarget(commands)::take),
                 new ByteTarget("dumps", RdbFormatException.class, 16, this::restore),
                 new ByteTarget("filter-headers", NoRefusal.class, 64, this::loadFilter),
                 new ByteTarget("rdb-files", RdbFormatException.class, 16, ByteTargets::readFile),

@@ -1,0 +1,100 @@
+package dev.rondo.server.modules.json;
+
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.resp.MemoryBudget;
+import java.util.function.LongConsumer;
+
+/**
+ * Limits the time and memory of one command. A short path such as {@code $..*..*..*} can match billions of times, so
+ * all loops count their steps here. A command gets a fixed number, and more for each byte of its arguments and
+ * documents. The methods throw a {@link CommandException} when a limit is reached.
+ */
+final class Budget {
+    private static final long BASE_STEPS = 1_000_000;
+    private static final int STEPS_PER_INPUT_BYTE = 2;
+    private static final int COPIED_BYTES_PER_STEP = 16;
+    private static final long UNLIMITED = Long.MAX_VALUE / 2;
+    /** The memory of a small container without its content. */
+    private static final int CONTAINER_BYTES = 80;
+
+    private static final int REFERENCES_BYTES = 3 * ObjectSize.REFERENCE;
+
+    private final LongConsumer workingRoom;
+    private final LongConsumer dataRoom;
+    private long steps;
+    private long allocatedBytes;
+    private long briefBytes;
+    private long builtBytes;
+
+    private Budget(long steps, LongConsumer workingRoom, LongConsumer dataRoom) {
+        this.steps = steps;
+        this.workingRoom = workingRoom;
+        this.dataRoom = dataRoom;
+    }
+
+    /** A replay has no limit, because the primary has already run the command. */
+    static Budget of(Call call) {
+        LongConsumer working = call::requireWorkingRoom;
+        Budget budget = new Budget(
+                call.mustObey() ? UNLIMITED : BASE_STEPS,
+                working,
+                call.spec().is(Flag.DENYOOM) ? call::requireRoom : working);
+        budget.allowFor(ObjectSize.ofArrays(call.arguments()));
+        return budget;
+    }
+
+    /** For work that is linear in its input. */
+    static Budget ofMemory(LongConsumer room) {
+        return new Budget(UNLIMITED, room, room);
+    }
+
+    void allowFor(long inputBytes) {
+        steps += STEPS_PER_INPUT_BYTE * inputBytes;
+    }
+
+    /** A step is about the visit of one value. */
+    void spend(long count) {
+        steps -= count;
+        if (steps < 0) {
+            throw new CommandException("ERR the JSON command needs too many steps for a document of this size");
+        }
+    }
+
+    void spendOnBytes(long count) {
+        spend(1 + count / COPIED_BYTES_PER_STEP);
+    }
+
+    /** Announces memory that is in use until the command ends. */
+    void allocate(long bytes) {
+        allocatedBytes += bytes;
+        if (allocatedBytes > MemoryBudget.UNRESERVED_BYTES) {
+            workingRoom.accept(bytes);
+        }
+    }
+
+    /** Announces memory that is garbage before the next call of this method. */
+    void allocateBriefly(long bytes) {
+        if (bytes > briefBytes) {
+            allocate(bytes - briefBytes);
+            briefBytes = bytes;
+        }
+    }
+
+    /** Counts and returns a value that a parser has made. The content of a container is already counted. */
+    Object built(Object value) {
+        long bytes = REFERENCES_BYTES + (value instanceof Container ? CONTAINER_BYTES : Kind.footprintOf(value));
+        dataRoom.accept(bytes);
+        builtBytes += bytes;
+        return value;
+    }
+
+    /** Announces that a document grows. Parsed values have their room, but a path can store them many times. */
+    void grow(long bytes) {
+        long covered = Math.min(bytes, builtBytes);
+        builtBytes -= covered;
+        dataRoom.accept(bytes - covered);
+    }
+}

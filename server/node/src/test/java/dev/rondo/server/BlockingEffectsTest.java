@@ -73,7 +73,7 @@ class BlockingEffectsTest {
         assertEquals(2, batches.size());
         assertEquals("XADD s 5-0 f v", batches.get(0));
         assertEquals(
-                "XCLAIM s g c 0 5-0 TIME T RETRYCOUNT 1 FORCE JUSTID LASTID 5-0",
+                "XCLAIM s g c 0 5-0 TIME T RETRYCOUNT 1 FORCE JUSTID LASTID 5-0; XGROUP SETID s g 5-0 ENTRIESREAD 1",
                 batches.get(1).replaceFirst("TIME \\d+", "TIME T"));
         blocked("XREADGROUP GROUP g d BLOCK 0 STREAMS s >");
         assertEquals(List.of("XGROUP DESTROY s g"), batchesOf("XGROUP DESTROY s g"));

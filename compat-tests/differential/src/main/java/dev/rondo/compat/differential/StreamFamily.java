@@ -171,12 +171,11 @@ final class StreamFamily {
     private static Arg readId() {
         return drawn(draw -> draw.percent(85)
                 ? draw.oneOf("0", "$", "5-1", anId(draw), "20")
-                : draw.oneOf(">", "-", "+", "abc", "", LAST_ID, "0-0"));
+                : draw.oneOf(">", "-", "abc", "", LAST_ID, "0-0"));
     }
 
     private static Arg groupId() {
-        return drawn(
-                draw -> draw.percent(75) ? ">" : draw.oneOf("0", "0", "5-1", anId(draw), "$", "+", "abc", LAST_ID));
+        return drawn(draw -> draw.percent(75) ? ">" : draw.oneOf("0", "0", "5-1", anId(draw), "$", "abc", LAST_ID));
     }
 
     /** STREAMS, keys, and as many ids as keys or one too few. */

@@ -12,7 +12,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamReplies {
     private static final Set<String> TIMES = Set.of("idle", "inactive", "seen-time", "active-time");
-    private static final Set<String> SINCE_7_2 = Set.of("inactive", "active-time");
+    /** Fields that Redis 7.0 lacks or counts in another way, and the number of nodes, which DUMP can lower. */
+    private static final Set<String> SINCE_7_2 = Set.of(
+            "inactive",
+            "active-time",
+            "entries-read",
+            "lag",
+            "radix-tree-keys",
+            "nacked-count",
+            "idmp-duration",
+            "idmp-maxsize",
+            "pids-tracked",
+            "iids-tracked",
+            "iids-added",
+            "iids-duplicates");
     /** Times are rounded to this. It is much longer than a run. */
     private static final double COARSE_MS = 100_000;
     /** Greater values are times of day, not durations. */

@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyWait(
         byte[][] keys, byte @Nullable [] target, long timeoutMs, Taker taker, Consumer<ReplyWriter> giveUp) {
+    /** A time that never comes. */
+    public static final long NEVER = Long.MAX_VALUE;
+
     /** Creates a wait for a command that writes to no other key and replies with a null array after a timeout. */
     public static KeyWait on(byte[][] keys, long timeoutMs, Taker taker) {
         return new KeyWait(keys, null, timeoutMs, taker, ReplyWriter::nullArray);
@@ -31,6 +34,16 @@ public record KeyWait(
     public interface Taker {
         /** Whether the key has something for the client. If so, the client is certain to be served. */
         boolean isReady(@Nullable Entry entry);
+
+        /** Whether a key can become ready without a change. */
+        default boolean dependsOnTime() {
+            return false;
+        }
+
+        /** If the wait {@link #dependsOnTime}: the Unix time in milliseconds from which the key counts as ready. */
+        default long readyAtMs(Entry entry) {
+            return NEVER;
+        }
 
         /** Whether the deletion of a key can end the wait. */
         default boolean waitsForDeletion() {

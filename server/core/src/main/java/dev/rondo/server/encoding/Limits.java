@@ -15,6 +15,8 @@ package dev.rondo.server.encoding;
  * @param streamNodeBytes stream-node-max-bytes; 0 = no limit
  * @param streamNodeEntries stream-node-max-entries; 0 = no limit
  * @param hllSparseBytes hll-sparse-max-bytes
+ * @param streamIdmpSeconds stream-idmp-duration, for new streams
+ * @param streamIdmpMessages stream-idmp-maxsize, for new streams
  */
 public record Limits(
         long hashEntries,
@@ -27,7 +29,12 @@ public record Limits(
         int listNodeSize,
         long streamNodeBytes,
         long streamNodeEntries,
-        long hllSparseBytes) {
-    /** The defaults of Redis 7.2. */
-    public static final Limits DEFAULT = new Limits(512, 64, 512, 128, 64, 128, 64, -2, 4096, 100, 3000);
+        long hllSparseBytes,
+        int streamIdmpSeconds,
+        int streamIdmpMessages) {
+    public static final int MAX_IDMP_SECONDS = 86_400;
+    public static final int MAX_IDMP_MESSAGES = 10_000;
+
+    /** The defaults of Redis. */
+    public static final Limits DEFAULT = new Limits(512, 64, 512, 128, 64, 128, 64, -2, 4096, 100, 3000, 100, 100);
 }

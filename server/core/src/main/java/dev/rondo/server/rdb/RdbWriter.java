@@ -82,7 +82,7 @@ public final class RdbWriter {
 
     /** Returns the RDB version that a reader must support for a value with this type byte. */
     public static int versionOf(int type) {
-        if (type == RdbReader.TYPE_ARRAY) {
+        if (type > RdbReader.LAST_TYPE_OF_REDIS_7) {
             return VERSION_WITH_ARRAYS;
         }
         return type <= RdbReader.LAST_COMMON_TYPE ? VERSION : VERSION_WITH_NEW_TYPES;

@@ -20,6 +20,7 @@ import dev.rondo.server.acl.User;
 import dev.rondo.server.config.Directive.Kind;
 import dev.rondo.server.config.Directive.Trait;
 import dev.rondo.server.encoding.FilterDefaults;
+import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.keyspace.StoredKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -514,6 +515,12 @@ public final class Config {
     public static final Directive<Long> STREAM_NODE_MAX_BYTES = add(live("stream-node-max-bytes", 4096L, anyBytes()));
     /** Maximum entries of a stream node. */
     public static final Directive<Long> STREAM_NODE_MAX_ENTRIES = add(live("stream-node-max-entries", 100L, count(0)));
+    /** Seconds for which a new stream remembers a message of XADD IDMP. */
+    public static final Directive<Integer> STREAM_IDMP_DURATION =
+            add(live("stream-idmp-duration", 100, integer(1, Limits.MAX_IDMP_SECONDS)));
+    /** Maximum messages that a new stream remembers of each producer. */
+    public static final Directive<Integer> STREAM_IDMP_MAXSIZE =
+            add(live("stream-idmp-maxsize", 100, integer(1, Limits.MAX_IDMP_MESSAGES)));
     /** Maximum bytes of a sparse HyperLogLog. */
     public static final Directive<Long> HLL_SPARSE_MAX_BYTES = add(live("hll-sparse-max-bytes", 3000L, anyBytes()));
 

@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.KeyWait;
@@ -10,7 +11,10 @@ import dev.rondo.server.keyspace.KeyWaiter;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +39,9 @@ final class BlockedClient implements KeyWaiter, Blocked {
     private final Database database;
     private final KeyWait wait;
     private final AtomicBoolean over = new AtomicBoolean();
+    private final AtomicLong reminderAtMs = new AtomicLong(KeyWait.NEVER);
     private @Nullable Future<?> alarm; // confined to the client's event loop
+    private @Nullable Future<?> reminder; // likewise
 
     BlockedClient(KeyWaits home, DeferredCommand late, Database database, KeyWait wait) {
         this.home = home;
@@ -82,6 +88,32 @@ final class BlockedClient implements KeyWaiter, Blocked {
         alarm = newAlarm;
     }
 
+    /** Lets the queues of the client's keys be served at this Unix time, unless that is due earlier anyway. */
+    void remindAt(long atMs, Clock clock) {
+        if (atMs < reminderAtMs.getAndAccumulate(atMs, Math::min)) {
+            home.schedule(client, () -> {
+                cancel(reminder);
+                long dueMs = reminderAtMs.get();
+                if (!isOver() && dueMs != KeyWait.NEVER) {
+                    reminder = client.connection()
+                            .loop()
+                            .schedule(this::remind, dueMs - clock.nowMs(), TimeUnit.MILLISECONDS);
+                }
+            });
+        }
+    }
+
+    private void remind() {
+        reminderAtMs.set(KeyWait.NEVER);
+        forEachQueue((slot, key) -> slot.listeners().touchQueue(key));
+    }
+
+    private static void cancel(@Nullable Future<?> timer) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
     /** Ends the wait, unless it has already ended. If this returns true, the caller must answer the client. */
     boolean claim() {
         return client.connection().isServed() && over.compareAndSet(false, true);
@@ -110,15 +142,19 @@ final class BlockedClient implements KeyWaiter, Blocked {
     /** Removes the client from all queues. Called on the client's event loop, with no slot locked. */
     void leave() {
         over.set(true);
-        if (alarm != null) {
-            alarm.cancel(false);
-        }
+        cancel(alarm);
+        cancel(reminder);
         client.blocked(null);
+        forEachQueue((slot, key) -> slot.listeners().leave(key, this));
+    }
+
+    /** Visits each stored key while its slot is locked. */
+    private void forEachQueue(BiConsumer<Slot, byte[]> action) {
         for (byte[] key : wait.keys()) {
             Slot slot = keyspace().slotOf(key);
             slot.lock();
             try {
-                slot.listeners().leave(database.keyOf(key), this);
+                action.accept(slot, database.keyOf(key));
             } finally {
                 slot.unlock();
             }

@@ -45,6 +45,8 @@ import org.slf4j.LoggerFactory;
  */
 final class KeyWaits {
     private static final Logger log = LoggerFactory.getLogger(KeyWaits.class);
+    /** How soon a wait looks again if its time has come, but the node can't write. */
+    private static final long RETRY_MS = 100;
 
     /** Writes the reply of a command that had to wait. Called on the event loop of the client. */
     @FunctionalInterface
@@ -87,6 +89,10 @@ final class KeyWaits {
         client.blocked(blocked);
         for (byte[] key : wait.keys()) {
             call.slotOf(key).listeners().join(call.stored(key), blocked);
+            if (wait.taker().dependsOnTime()) {
+                Entry entry = present(call.slotOf(key), call.stored(key), call.nowMs());
+                blocked.remindAt(entry == null ? KeyWait.NEVER : wait.taker().readyAtMs(entry), node.clock());
+            }
         }
         if (wait.timeoutMs() > 0) {
             blocked.alarm(client.connection()
@@ -235,7 +241,7 @@ final class KeyWaits {
             BlockedClient blocked = (BlockedClient) waiter;
             if (blocked.isOver()) {
                 done.add(blocked);
-            } else if (blocked.keyWait().taker().isReady(entry)
+            } else if ((blocked.keyWait().taker().isReady(entry) || isDue(blocked, slot, entry, nowMs))
                     && admission.mayTake(blocked.client(), blocked.spec(), slot)) {
                 complete = isTargetLocked(blocked, slot, borrowed);
                 if (!complete) {
@@ -249,6 +255,23 @@ final class KeyWaits {
         }
         done.forEach(waiter -> slot.listeners().leave(key, waiter));
         return complete;
+    }
+
+    /**
+     * Whether time has made the key ready for the client. If not yet, sets the client's reminder. No request has passed
+     * the gates for this write, so it follows the rules of expiry.
+     */
+    private boolean isDue(BlockedClient blocked, Slot slot, @Nullable Entry entry, long nowMs) {
+        KeyWait.Taker taker = blocked.keyWait().taker();
+        if (entry == null || !taker.dependsOnTime()) {
+            return false;
+        }
+        long atMs = taker.readyAtMs(entry);
+        if (atMs <= nowMs && slot.isPrimary() && node.mayRemoveKeys()) {
+            return true;
+        }
+        blocked.remindAt(atMs > nowMs ? atMs : nowMs + RETRY_MS, node.clock());
+        return false;
     }
 
     private @Nullable Entry present(Slot slot, byte[] key, long nowMs) {

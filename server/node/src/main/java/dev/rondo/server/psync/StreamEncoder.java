@@ -7,6 +7,7 @@ import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
 
 /** Encodes effects as the replication stream of a Redis. Not thread-safe. */
 final class StreamEncoder {
@@ -15,6 +16,8 @@ final class StreamEncoder {
     private static final byte[] SELECT = Ascii.bytes("SELECT");
     private static final byte[][] MULTI = {Ascii.bytes("MULTI")};
     private static final byte[][] EXEC = {Ascii.bytes("EXEC")};
+    private static final List<String> NEWER_COMMANDS =
+            List.of("hpexpireat", "hpersist", "xnack", "xcfgset", "xidmprecord");
 
     private final DataTypes types;
     private final ReplyWriter out = new ReplyWriter();
@@ -37,15 +40,15 @@ final class StreamEncoder {
     }
 
     /**
-     * Encodes the effects as a transaction. Redis drops a whole transaction that has an unknown command, and versions
-     * before 7.4 don't know the expiry of hash fields. So these commands interrupt the transaction.
+     * Encodes the effects as a transaction. Redis drops a whole transaction that has an unknown command, and the
+     * replica may be a Redis 7.0. So newer commands interrupt the transaction.
      */
     byte[] encode(Effects effects) throws RdbFormatException {
         out.reset();
         boolean isInTransaction = false;
         for (int i = 0; i < effects.size(); i++) {
             byte[][] command = effects.command(i);
-            if (isInTransaction != (effects.size() > 1 && !isFieldExpiry(command))) {
+            if (isInTransaction != (effects.size() > 1 && !isNewer(command))) {
                 out.bulks(isInTransaction ? EXEC : MULTI);
                 isInTransaction = !isInTransaction;
             }
@@ -61,8 +64,8 @@ final class StreamEncoder {
         return out.toByteArray();
     }
 
-    private static boolean isFieldExpiry(byte[][] command) {
-        return Ascii.equalsIgnoreCase(command[0], "hpexpireat") || Ascii.equalsIgnoreCase(command[0], "hpersist");
+    private static boolean isNewer(byte[][] command) {
+        return NEWER_COMMANDS.stream().anyMatch(name -> Ascii.equalsIgnoreCase(command[0], name));
     }
 
     /** A client may have restored the payload of a newer Redis than the replica. */

@@ -214,19 +214,28 @@ class EffectsTest {
             XADD {t}q 3-* f v                   | XADD {t}q 3-1 f v
             XADD {t}q 2-1 f v                   |
             XADD {t}n NOMKSTREAM * f v          |
-            XADD {t}q NOMKSTREAM MAXLEN = 2 5 f v | XADD {t}q NOMKSTREAM MAXLEN = 2 5 f v
-            XADD {t}q MAXLEN ~ 2 LIMIT 9 5-5 f v | XADD {t}q MAXLEN = 4 LIMIT 9 5-5 f v
-            XADD {t}q MINID ~ 3 * f v           | XADD {t}q MINID = 1-0 1700000000000-0 f v
-            XTRIM {t}q MAXLEN 2                 | XTRIM {t}q MAXLEN 2
-            XTRIM {t}q MAXLEN ~ 0               | XTRIM {t}q MAXLEN = 0
+            XADD {t}q NOMKSTREAM MAXLEN = 2 5 f v | XADD {t}q MINID 3-0 5-0 f v
+            XADD {t}q MAXLEN ~ 2 LIMIT 9 5-5 f v | XADD {t}q 5-5 f v
+            XADD {t}q MINID ~ 3 * f v           | XADD {t}q 1700000000000-0 f v
+            XTRIM {t}q MAXLEN 2                 | XTRIM {t}q MINID 2-0
+            XTRIM {t}q MAXLEN ~ 0               | XTRIM {t}q MINID 3-1
             XTRIM {t}q MAXLEN ~ 1               |
-            XTRIM {t}q MINID ~ 9                | XTRIM {t}q MINID = 18446744073709551615-18446744073709551615
+            XTRIM {t}q MINID ~ 9                | XTRIM {t}q MINID 3-1
             XDEL {t}q 7 1                       | XDEL {t}q 7 1
             XDEL {t}q 7                         |
+            XDELEX {t}q DELREF IDS 2 1 7        | XACK {t}q g 1-0; XDEL {t}q 1-0
+            XDELEX {t}q ACKED IDS 2 1 2         |
+            XACKDEL {t}q g ACKED IDS 2 1 2      | XACK {t}q g 1-0; XDEL {t}q 1-0
+            XTRIM {t}q KEEPREF MAXLEN 2         | XTRIM {t}q MINID 2-0
+            XADD {t}q MAXLEN 2 DELREF 4 f v     | XADD {t}q 4-0 f v; XTRIM {t}q MINID 3-0 DELREF
+            XADD {t}q IDMP p i * f v            | XADD {t}q 1700000000000-0 f v; XIDMPRECORD {t}q p i 1700000000000-0
+            XCFGSET {t}q IDMP-MAXSIZE 100       |
+            XNACK {t}q g FATAL IDS 1 1          | XNACK {t}q g FATAL IDS 1 1
+            XGROUP SETID {t}q g 1 ENTRIESREAD 9 | XGROUP SETID {t}q g 1 ENTRIESREAD 3
             XSETID {t}q 9-0 ENTRIESADDED 12     | XSETID {t}q 9-0 ENTRIESADDED 12
             XREAD STREAMS {t}q 0                |
-            XREADGROUP GROUP g c STREAMS {t}q > | XCLAIM {t}q g c 0 2-0 3-0 TIME 1700000000000 RETRYCOUNT 1 FORCE JUSTID LASTID 3-0
-            XREADGROUP GROUP g c COUNT 1 STREAMS {t}q > | XCLAIM {t}q g c 0 2-0 TIME 1700000000000 RETRYCOUNT 1 FORCE JUSTID LASTID 2-0
+            XREADGROUP GROUP g c STREAMS {t}q > | XCLAIM {t}q g c 0 2-0 3-0 TIME 1700000000000 RETRYCOUNT 1 FORCE JUSTID LASTID 3-0; XGROUP SETID {t}q g 3-0 ENTRIESREAD 3
+            XREADGROUP GROUP g c COUNT 1 STREAMS {t}q > | XCLAIM {t}q g c 0 2-0 TIME 1700000000000 RETRYCOUNT 1 FORCE JUSTID LASTID 2-0; XGROUP SETID {t}q g 2-0 ENTRIESREAD 2
             XREADGROUP GROUP g d NOACK STREAMS {t}q > | XGROUP SETID {t}q g 3-0 ENTRIESREAD 3
             XREADGROUP GROUP g d STREAMS {t}q 0 | XCLAIM {t}q g d 0 1-0 TIME 1700000000000 RETRYCOUNT 2 FORCE JUSTID LASTID 1-0
             XREADGROUP GROUP h d BLOCK 0 STREAMS {t}q > | XGROUP CREATECONSUMER {t}q h d
@@ -254,7 +263,7 @@ class EffectsTest {
         runAll("XREADGROUP GROUP g d COUNT 1 STREAMS {t}q >; XGROUP CREATECONSUMER {t}q h c");
         effects.clear();
         run(command.split(" "));
-        assertEquals(effect == null ? List.of() : List.of(effect), effects);
+        assertEquals(effect == null ? List.of() : List.of(effect.split("; ")), effects);
         assertSameKeys();
     }
 
@@ -385,7 +394,7 @@ class EffectsTest {
         effects.clear();
         run("XREADGROUP", "GROUP", "g", "c", "STREAMS", "{t}many", ">");
         assertEquals(
-                List.of(1037, 1037, 465),
+                List.of(1037, 1037, 465, 7),
                 effects.stream().map(effect -> effect.split(" ").length).toList());
         assertSameKeys();
         runAll("XTRIM {t}many MAXLEN 0");
@@ -397,7 +406,6 @@ class EffectsTest {
         assertSameKeys();
     }
 
-    /** What a group has read is counted by replicas themselves, from the entries that they are told it got. */
     @Test
     void aGroupSetOnByHandIsNotTakenForOneThatHasRead() {
         runAll("XADD {t}q 1 f a; XADD {t}q 2 f b; XADD {t}q 3 f c; XGROUP CREATE {t}q g 0 ENTRIESREAD 0");

@@ -188,8 +188,14 @@ public final class PrimaryAndReplica {
             sorted.forEach((member, score) -> members.add(Ascii.string(member) + " " + score));
             return members.toString();
         }
-        if (value instanceof StreamValue stream) { // replicas need not know when consumers were seen
-            stream.groups().forEach(group -> group.consumers().forEach(consumer -> consumer.seen(0)));
+        if (value instanceof StreamValue stream) { // replicas need not know these times and counters
+            stream.groups().forEach(group -> group.consumers().forEach(consumer -> {
+                consumer.seen(0);
+                consumer.active(0);
+            }));
+            StreamValue copy = stream.copy();
+            copy.editProducers().duplicates(0);
+            return HexFormat.of().formatHex(DumpPayload.of(copy));
         }
         return value instanceof Value collection
                 ? HexFormat.of().formatHex(DumpPayload.of(collection))

@@ -59,6 +59,8 @@ class PiecesTest {
         if (value instanceof StreamValue stream) {
             StreamGroup group = stream.addGroup(Ascii.bytes("group"), stream.firstId(), 1);
             group.assign(stream.firstId(), group.addConsumer(Ascii.bytes("consumer"), 5), 6, 7);
+            group.release(stream.topId(), 2);
+            stream.editProducers().added(3);
         }
         return value;
     }

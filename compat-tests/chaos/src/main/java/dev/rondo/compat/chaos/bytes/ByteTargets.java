@@ -62,6 +62,8 @@ public final class ByteTargets {
             zset: ZRANGE k 0 -1 WITHSCORES|ZRANGEBYLEX k - +|ZRANGEBYSCORE k 1 2|ZADD k 3 a|ZINCRBY k 1 b|ZRANK k b
             zset: GEOSEARCH k FROMLONLAT 1 1 BYRADIUS 9999 km|ZREM k a|ZPOPMIN k
             stream: XRANGE k - +|XREVRANGE k + - COUNT 2|XINFO STREAM k FULL|XPENDING k g - + 9|XADD k * a b
+            stream: XREADGROUP GROUP g d CLAIM 1 STREAMS k >|XNACK k g SILENT IDS 1 1-1|XADD k IDMP p i * a b
+            stream: XTRIM k MAXLEN 2 ACKED|XACKDEL k g DELREF IDS 1 2-1
             stream: XREADGROUP GROUP g c STREAMS k >|XAUTOCLAIM k g c 0 0|XACK k g 1-1|XDEL k 1-1|XTRIM k MAXLEN 1
             """);
 

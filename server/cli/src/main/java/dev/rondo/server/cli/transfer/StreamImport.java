@@ -2,6 +2,7 @@ package dev.rondo.server.cli.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.keyspace.KeySlot;
@@ -9,8 +10,8 @@ import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.rdb.FunctionPayload;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.stream.StreamEffects;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -93,29 +94,17 @@ final class StreamImport implements AutoCloseable {
         } else if (writer.isSharded() && Stream.of(keys).anyMatch(key -> KeySlot.of(key) != slot)) {
             crossSlots.run(command, keys);
         } else {
-            writer.add(withoutTrimLimit(HeldExpiries.hold(command, System.currentTimeMillis())));
+            writeAsClient(HeldExpiries.hold(command, System.currentTimeMillis()));
         }
     }
 
-    /** Redis makes an approximate trim exact, but leaves its LIMIT. Only a replica may accept that. */
-    private static SourceCommand withoutTrimLimit(SourceCommand command) {
-        if (!command.name().equals("XADD") && !command.name().equals("XTRIM")) {
-            return command;
-        }
-        int at = 2;
-        while (true) {
-            switch (command.word(at)) {
-                case "NOMKSTREAM" -> at++;
-                case "MAXLEN", "MINID" -> at += Set.of("=", "~").contains(command.word(at + 1)) ? 3 : 2;
-                case "LIMIT" -> {
-                    List<byte[]> rest = new ArrayList<>(Arrays.asList(command.arguments()));
-                    rest.subList(at, at + 2).clear();
-                    return withoutTrimLimit(new SourceCommand(command.database(), rest.toArray(byte[][]::new)));
-                }
-                default -> {
-                    return command;
-                }
+    private void writeAsClient(SourceCommand command) throws UnfollowableException {
+        try {
+            for (byte[][] arguments : StreamEffects.forClient(command.arguments())) {
+                writer.add(new SourceCommand(command.database(), arguments));
             }
+        } catch (CommandException e) {
+            throw UnfollowableException.of(command);
         }
     }
 

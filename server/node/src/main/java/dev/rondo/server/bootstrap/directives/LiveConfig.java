@@ -172,7 +172,9 @@ public final class LiveConfig {
                 config.get(Config.LIST_MAX_LISTPACK_SIZE),
                 config.get(Config.STREAM_NODE_MAX_BYTES),
                 config.get(Config.STREAM_NODE_MAX_ENTRIES),
-                config.get(Config.HLL_SPARSE_MAX_BYTES));
+                config.get(Config.HLL_SPARSE_MAX_BYTES),
+                config.get(Config.STREAM_IDMP_DURATION),
+                config.get(Config.STREAM_IDMP_MAXSIZE));
     }
 
     /** Closes clients that are idle, or leave their output unread, for too long. Must be called about every second. */

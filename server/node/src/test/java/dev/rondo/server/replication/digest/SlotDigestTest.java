@@ -167,7 +167,7 @@ class SlotDigestTest {
     /** Nodes may have different limits for the compact form. */
     @Test
     void theFormOfASortedSetDoesNotCountAndItsScoresDo() {
-        Limits none = new Limits(0, 0, 0, 0, 0, 0, 0, -2, 4096, 100, 3000);
+        Limits none = new Limits(0, 0, 0, 0, 0, 0, 0, -2, 4096, 100, 3000, 100, 100);
         Slot slot = filled();
         Slot same = filled();
         Slot other = filled();
@@ -198,7 +198,7 @@ class SlotDigestTest {
         Slot slot = Locked.slot(0);
         put(slot, "s", stream(Limits.DEFAULT), 1, Entry.NO_EXPIRY);
         Slot same = Locked.slot(0);
-        StreamValue seenLater = stream(new Limits(0, 0, 0, 0, 0, 0, 0, 0, 0, 3, 0));
+        StreamValue seenLater = stream(new Limits(0, 0, 0, 0, 0, 0, 0, 0, 0, 3, 0, 100, 100));
         seenLater.group(Ascii.bytes("g")).consumer(Ascii.bytes("c")).seen(9);
         put(same, "s", seenLater, 1, Entry.NO_EXPIRY);
         assertTrue(of(slot).differences(of(same)).isEmpty());
@@ -212,8 +212,10 @@ class SlotDigestTest {
                 stream -> stream.group(Ascii.bytes("g")).entriesRead(7),
                 stream -> stream.group(Ascii.bytes("g")).addConsumer(Ascii.bytes("d"), 1),
                 stream -> stream.group(Ascii.bytes("g")).acknowledge(new StreamId(1, 0)),
-                stream -> stream.group(Ascii.bytes("g")).pending().first().deliveredAgain(8, 1),
-                stream -> stream.group(Ascii.bytes("g")).pending().first().deliveredAgain(1, 2));
+                stream -> stream.group(Ascii.bytes("g")).release(new StreamId(3, 0), 1),
+                stream -> stream.editProducers().added(1),
+                stream -> deliverAgain(stream, 8, 1),
+                stream -> deliverAgain(stream, 1, 2));
         for (Consumer<StreamValue> change : changes) {
             StreamValue changed = stream(Limits.DEFAULT);
             change.accept(changed);
@@ -221,6 +223,11 @@ class SlotDigestTest {
             put(other, "s", changed, 1, Entry.NO_EXPIRY);
             assertEquals(1, of(slot).differences(of(other)).cardinality(), "change " + changes.indexOf(change));
         }
+    }
+
+    private static void deliverAgain(StreamValue stream, long atMs, long deliveries) {
+        StreamGroup group = stream.group(Ascii.bytes("g"));
+        group.assign(new StreamId(1, 0), group.consumer(Ascii.bytes("c")), atMs, deliveries);
     }
 
     /** A thousand entries, of which one was deleted and one is pending. */

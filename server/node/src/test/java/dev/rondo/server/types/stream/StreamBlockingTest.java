@@ -74,6 +74,53 @@ class StreamBlockingTest {
 
     // ---- being served ----
 
+    private static Object firstId(Object reply) {
+        List<?> entries = (List<?>) ((List<?>) ((List<?>) reply).get(0)).get(1);
+        return ((List<?>) entries.get(0)).get(0);
+    }
+
+    @Test
+    void aClaimWaitsForAnEntryThatBecomesIdleOrIsReleased() {
+        callAll("XADD s 1 f a; XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >");
+        assertEquals("1-0", firstId(call("XREADGROUP GROUP g d CLAIM 50 BLOCK 0 STREAMS s >")));
+
+        WireClient first = blocked("XREADGROUP GROUP g e CLAIM 3600000 BLOCK 0 STREAMS s >");
+        WireClient second = blocked("XREADGROUP GROUP g f CLAIM 3600000 BLOCK 0 STREAMS s >");
+        call("XNACK s g FAIL IDS 1 1");
+        assertEquals("1-0", firstId(first.read()));
+        assertEquals(1, blockedClients());
+        call("XCLAIM s g c 0 1 IDLE 3599950");
+        assertEquals("1-0", firstId(second.read()));
+    }
+
+    @Test
+    void aClaimTakesWhatAnotherConsumerGotDuringItsWait() {
+        call("XGROUP CREATE s g 0 MKSTREAM");
+        WireClient first = blocked("XREADGROUP GROUP g c BLOCK 0 STREAMS s >");
+        WireClient second = blocked("XREADGROUP GROUP g d CLAIM 20 BLOCK 0 STREAMS s >");
+        call("XADD s 1 f a");
+        assertEquals("1-0", firstId(first.read()));
+        assertEquals("1-0", firstId(second.read()));
+    }
+
+    @Test
+    void aClaimWaitsWhileWritesArePaused() {
+        callAll("XADD s 1 f a; XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >");
+        WireClient waiting = blocked("XREADGROUP GROUP g d CLAIM 3600000 BLOCK 0 STREAMS s >");
+        callAll("MULTI; XNACK s g FAIL IDS 1 1; CLIENT PAUSE 3600000 WRITE; EXEC");
+        assertEquals(List.of(), call("XPENDING s g - + 1 d"));
+        call("CLIENT UNPAUSE");
+        assertEquals("1-0", firstId(waiting.read()));
+    }
+
+    @Test
+    void aReaderOfTheLastEntryGetsOnlyThat() {
+        assertNull(client.call("EVAL", "return redis.call('XREAD', 'BLOCK', 0, 'STREAMS', KEYS[1], '+')", "1", "s"));
+        WireClient waiting = blocked("XREAD BLOCK 0 STREAMS s +");
+        callAll("MULTI; XADD s 1 f a; XADD s 2 f b; XADD s 3 f c; XDEL s 3; EXEC");
+        assertEquals(List.of(of("s", "2-0", "b")), waiting.read());
+    }
+
     @Test
     void everyReaderGetsTheNewEntry() {
         call("XADD s 1-0 f old");

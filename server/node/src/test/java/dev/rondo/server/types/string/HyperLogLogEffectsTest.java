@@ -14,7 +14,7 @@ class HyperLogLogEffectsTest {
     private final PrimaryAndReplica nodes = new PrimaryAndReplica();
 
     private static Limits limits(long sparseBytes) {
-        return new Limits(512, 64, 512, 128, 64, 128, 64, -2, 4096, 100, sparseBytes);
+        return new Limits(512, 64, 512, 128, 64, 128, 64, -2, 4096, 100, sparseBytes, 100, 100);
     }
 
     @Test

@@ -15,13 +15,13 @@ import java.util.List;
  *   <li>XCLAIM for entries that a consumer receives, as in Redis. One effect contains entries with the same delivery
  *       time and the same number of deliveries.
  *   <li>XACK for entries that are no longer pending.
+ *   <li>XGROUP SETID for the new position of the group.
  * </ul>
  *
  * <p>The command must call {@link #end}.
  */
 final class Claims {
     private static final byte[] XCLAIM = Ascii.bytes("XCLAIM");
-    private static final byte[] XACK = Ascii.bytes("XACK");
     private static final byte[] XGROUP = Ascii.bytes("XGROUP");
     private static final byte[] SETID = Ascii.bytes("SETID");
     private static final byte[] ENTRIESREAD = Ascii.bytes("ENTRIESREAD");
@@ -32,14 +32,12 @@ final class Claims {
     private static final byte[] FORCE = Ascii.bytes("FORCE");
     private static final byte[] JUSTID = Ascii.bytes("JUSTID");
     private static final byte[] LASTID = Ascii.bytes("LASTID");
-    /** Maximum number of entries in one effect. */
-    private static final int IDS_PER_EFFECT = 1024;
 
     private final Call call;
     private final Entry entry;
     private final StreamGroup group;
     private final List<byte[]> claimed = new ArrayList<>();
-    private final List<byte[]> dropped = new ArrayList<>();
+    private final List<StreamId> dropped = new ArrayList<>();
     private byte[] consumer = {};
     private long deliveredAtMs;
     private long deliveries;
@@ -71,7 +69,8 @@ final class Claims {
 
     /** Called when the consumer receives an entry. */
     void claim(StreamId id, long atMs, long times) {
-        if (!claimed.isEmpty() && (atMs != deliveredAtMs || times != deliveries || claimed.size() == IDS_PER_EFFECT)) {
+        if (!claimed.isEmpty()
+                && (atMs != deliveredAtMs || times != deliveries || claimed.size() == StreamEffects.MAX_IDS)) {
             propagateClaimed();
         }
         deliveredAtMs = atMs;
@@ -81,11 +80,12 @@ final class Claims {
 
     /** Called when an entry is no longer pending. */
     void drop(StreamId id) {
-        dropped.add(id.toBytes());
+        dropped.add(id);
     }
 
-    /** Propagates the position of the group. Needed if the group has advanced without new pending entries. */
+    /** Propagates the position of the group, after it has advanced. */
     void setOn() {
+        propagateClaimed();
         propagateConsumer();
         propagate(
                 XGROUP,
@@ -104,15 +104,19 @@ final class Claims {
     void end() {
         propagateClaimed();
         propagateConsumer();
-        for (int from = 0; from < dropped.size(); from += IDS_PER_EFFECT) {
-            List<byte[]> effect = new ArrayList<>(Arrays.asList(XACK, entry.name(), group.name()));
-            effect.addAll(dropped.subList(from, Math.min(dropped.size(), from + IDS_PER_EFFECT)));
-            propagate(effect.toArray(new byte[0][]));
-        }
+        StreamEffects.acknowledge(entry.name(), group, dropped).forEach(this::propagate);
         if (isChanged) {
-            call.changedQuietly(entry);
+            changed(call, entry, group);
         } else {
             call.propagateNothing();
+        }
+    }
+
+    /** Must be called after pending entries have got new times. Clients that wait with CLAIM depend on these. */
+    static void changed(Call call, Entry entry, StreamGroup group) {
+        call.changedQuietly(entry);
+        if (group.hasClaimQueue()) {
+            call.wakeWaiting(entry);
         }
     }
 

@@ -1,30 +1,39 @@
 package dev.rondo.server.types.stream;
 
-/** An entry that was delivered to a consumer of a group, but is not acknowledged yet. */
+import org.jspecify.annotations.Nullable;
+
+/** An entry that was delivered to a consumer of a group, but is not acknowledged yet. Only its group changes it. */
 public final class PendingEntry {
     final long ms;
     final long sequence;
-    StreamConsumer consumer;
+
+    @Nullable StreamConsumer consumer;
+
     long deliveredAtMs;
     long deliveries;
+    /** Orders the deliveries of one millisecond. */
+    long turn;
 
-    PendingEntry(StreamId id, StreamConsumer consumer, long deliveredAtMs, long deliveries) {
+    PendingEntry(StreamId id) {
         ms = id.ms();
         sequence = id.sequence();
-        this.consumer = consumer;
-        this.deliveredAtMs = deliveredAtMs;
-        this.deliveries = deliveries;
     }
 
     public StreamId id() {
         return new StreamId(ms, sequence);
     }
 
-    public StreamConsumer consumer() {
-        return consumer;
+    /** Whether XNACK has taken the entry from its consumer. */
+    public boolean isReleased() {
+        return consumer == null;
     }
 
-    /** The Unix time in milliseconds of the last delivery. */
+    /** The name of the consumer; empty for a released entry. */
+    public byte[] consumerName() {
+        return consumer == null ? new byte[0] : consumer.name();
+    }
+
+    /** The Unix time in milliseconds of the last delivery; 0 for a released entry. */
     public long deliveredAtMs() {
         return deliveredAtMs;
     }
@@ -34,9 +43,18 @@ public final class PendingEntry {
         return deliveries;
     }
 
-    /** Records another delivery to the same consumer. */
-    public void deliveredAgain(long atMs, long newDeliveries) {
-        deliveredAtMs = atMs;
-        deliveries = newDeliveries;
+    /** The number after one more delivery. The highest number stays, because it is the mark of XNACK FATAL. */
+    long nextDeliveries() {
+        return deliveries == Long.MAX_VALUE ? deliveries : deliveries + 1;
+    }
+
+    /** The Unix time in milliseconds from which the entry has been idle for so long. */
+    long idleAtMs(long minIdleMs) {
+        return minIdleMs <= 0 ? 0 : Math.min(deliveredAtMs, Long.MAX_VALUE - minIdleMs) + minIdleMs;
+    }
+
+    /** Whether the entry passes the filter of XPENDING, XCLAIM or XAUTOCLAIM. */
+    boolean isIdle(long minIdleMs, long nowMs) {
+        return isReleased() || idleAtMs(minIdleMs) <= nowMs;
     }
 }

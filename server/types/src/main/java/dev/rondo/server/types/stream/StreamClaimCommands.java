@@ -1,6 +1,7 @@
 package dev.rondo.server.types.stream;
 
 import static dev.rondo.server.command.CommandSpec.command;
+import static dev.rondo.server.types.stream.StreamCommands.check;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.command.Arguments;
@@ -14,9 +15,11 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that transfer pending entries from one consumer of a group to another. */
+/** Commands that transfer pending entries from one consumer of a group to another, or to none. */
 final class StreamClaimCommands {
     private static final long NOT_GIVEN = -1;
     private static final long DEFAULT_COUNT = 100;
@@ -40,7 +43,12 @@ final class StreamClaimCommands {
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "delete")
                         .tips("nondeterministic_output")
-                        .runs(StreamClaimCommands::claimNext));
+                        .runs(StreamClaimCommands::claimNext),
+                command("xnack", -7)
+                        .flags(Flag.WRITE, Flag.FAST, Flag.NEW_EFFECT)
+                        .acl(Category.STREAM)
+                        .keys(1, 1, 1, "RW", "update")
+                        .runs(StreamClaimCommands::release));
     }
 
     private static long minIdleMs(Call call, String name) {
@@ -49,10 +57,6 @@ final class StreamClaimCommands {
 
     private static long longOption(byte[] text, String error) {
         return Arguments.toLong(text, Long.MIN_VALUE, Long.MAX_VALUE, "ERR " + error);
-    }
-
-    private static boolean isIdle(PendingEntry entry, long minIdleMs, long nowMs) {
-        return minIdleMs == 0 || nowMs - entry.deliveredAtMs() >= minIdleMs;
     }
 
     // ---- XCLAIM ----
@@ -119,7 +123,10 @@ final class StreamClaimCommands {
             if (deliveries >= 0) {
                 return deliveries;
             }
-            return (entry == null ? 1 : entry.deliveries()) + (justId ? 0 : 1);
+            if (entry == null) {
+                return justId ? 1 : 2;
+            }
+            return justId ? entry.deliveries() : entry.nextDeliveries();
         }
     }
 
@@ -144,7 +151,7 @@ final class StreamClaimCommands {
             if (!exists && pending != null) {
                 group.acknowledge(id);
                 claims.drop(id);
-            } else if (exists && (pending == null ? claim.force : isIdle(pending, minIdleMs, call.nowMs()))) {
+            } else if (exists && (pending == null ? claim.force : pending.isIdle(minIdleMs, call.nowMs()))) {
                 long atMs = claim.deliveredAtMs(call.nowMs());
                 long deliveries = claim.deliveries(pending);
                 group.assign(id, consumer, atMs, deliveries);
@@ -164,7 +171,7 @@ final class StreamClaimCommands {
      */
     private static void setOn(Call call, StreamValue stream, StreamGroup group, Claim claim, Claims claims) {
         if (call.mustObey()) {
-            claim.ids.stream().filter(id -> !id.isAfter(claim.lastId)).forEach(id -> stream.deliver(group, id));
+            claim.ids.stream().filter(id -> !id.isAfter(claim.lastId)).forEach(id -> stream.replayDelivery(group, id));
         }
         if (claim.lastId.isAfter(group.lastId())) {
             group.lastId(claim.lastId);
@@ -200,7 +207,7 @@ final class StreamClaimCommands {
         group.pending().forEach(start, sweep::visit);
         for (StreamId id : sweep.claimed) {
             PendingEntry pending = requireNonNull(group.pending().find(id));
-            long deliveries = pending.deliveries() + (justId ? 0 : 1);
+            long deliveries = justId ? pending.deliveries() : pending.nextDeliveries();
             group.assign(id, consumer, call.nowMs(), deliveries);
             consumer.active(call.nowMs());
             claims.claim(id, call.nowMs(), deliveries);
@@ -242,7 +249,7 @@ final class StreamClaimCommands {
             if (!stream.contains(id)) {
                 gone.add(id);
                 left--;
-            } else if (isIdle(entry, minIdleMs, nowMs)) {
+            } else if (entry.isIdle(minIdleMs, nowMs)) {
                 claimed.add(id);
                 left--;
             }
@@ -258,5 +265,87 @@ final class StreamClaimCommands {
             writer.array(gone.size());
             gone.forEach(reply::id);
         }
+    }
+
+    // ---- XNACK ----
+
+    /** Why a consumer gives entries back. */
+    private enum Reason {
+        SILENT,
+        FAIL,
+        FATAL;
+
+        static Reason named(byte[] word) {
+            return Stream.of(values())
+                    .filter(reason -> Arguments.is(word, reason.name().toLowerCase(Locale.ROOT)))
+                    .findFirst()
+                    .orElseThrow(() -> new CommandException("ERR mode must be SILENT, FAIL, or FATAL"));
+        }
+    }
+
+    /** The arguments of XNACK. The last list of ids counts. */
+    private record Release(Reason reason, List<StreamId> ids, long deliveries, boolean force) {
+        static Release parse(Call call) {
+            Reason reason = Reason.named(call.argument(3));
+            int idsAt = 0;
+            long count = 0;
+            long deliveries = NOT_GIVEN;
+            boolean force = false;
+            for (int at = 4; at < call.count(); at++) {
+                byte[] option = call.argument(at);
+                boolean more = at + 1 < call.count();
+                if (more && Arguments.is(option, "ids")) {
+                    count = Arguments.toLong(
+                            call.argument(++at), 1, Integer.MAX_VALUE, "ERR numids must be a positive integer");
+                    idsAt = at + 1;
+                    check(count <= call.count() - idsAt, "ERR number of IDs doesn't match numids");
+                    at += (int) count;
+                } else if (more && Arguments.is(option, "retrycount")) {
+                    deliveries = call.longArgument(++at);
+                    check(deliveries >= 0, "ERR Invalid RETRYCOUNT value, must be >= 0");
+                } else if (Arguments.is(option, "force")) {
+                    force = true;
+                } else {
+                    throw new CommandException("ERR Unrecognized XNACK option '" + Ascii.cString(option) + "'");
+                }
+            }
+            check(count > 0, "ERR syntax error, expected IDS keyword");
+            return new Release(
+                    reason, List.of(StreamIds.toIds(call.arguments(), idsAt, idsAt + (int) count)), deliveries, force);
+        }
+
+        /** The new number of deliveries of an entry. */
+        long deliveries(long before) {
+            if (deliveries != NOT_GIVEN) {
+                return deliveries;
+            }
+            return switch (reason) {
+                case SILENT -> Math.max(0, before - 1);
+                case FAIL -> before;
+                case FATAL -> Long.MAX_VALUE;
+            };
+        }
+    }
+
+    private static void release(Call call) {
+        Entry entry = call.write(call.argument(1), StreamValue.class);
+        if (entry == null) {
+            throw StreamGroupCommands.noSuchKeyOrGroup(call.argument(1), call.argument(2));
+        }
+        StreamValue stream = StreamCommands.valueOf(entry);
+        StreamGroup group = StreamGroupCommands.requireGroup(stream, call.argument(1), call.argument(2));
+        Release release = Release.parse(call);
+        int released = 0;
+        for (StreamId id : release.ids) {
+            PendingEntry pending = group.pending().find(id);
+            if (pending != null || release.force && stream.contains(id)) {
+                group.release(id, release.deliveries(pending == null ? 0 : pending.deliveries()));
+                released++;
+            }
+        }
+        if (released > 0) {
+            Claims.changed(call, entry, group);
+        }
+        call.reply().integer(released);
     }
 }

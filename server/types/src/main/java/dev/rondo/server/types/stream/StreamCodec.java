@@ -3,12 +3,14 @@ package dev.rondo.server.types.stream;
 import dev.rondo.server.datatype.ItemReader;
 import dev.rondo.server.datatype.ItemWriter;
 import dev.rondo.server.datatype.ValueCodec;
+import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The first encoding has fewer counters.
- *   <li>The second one, of Redis 7.0, has all counters. This class writes it, because Redis 7.2 can read it as well.
+ *   <li>The second one, of Redis 7.0, has all counters. This class writes it whenever it suffices.
  *   <li>The third one, of Redis 7.2, adds the time at which each consumer last received an entry. Redis 7.0 refuses it.
- *   <li>The fourth one, of Redis 8.6, adds the messages of idempotent producers. Rondo has no such producers.
- *   <li>The fifth one, of Redis 8.8, adds pending entries that XNACK has taken from their consumers. Rondo gives them
- *       to a consumer {@value #RELEASED}, from which others can claim them.
+ *   <li>The fourth one, of Redis 8.6, adds the messages of idempotent producers.
+ *   <li>The fifth one, of Redis 8.8, adds pending entries that XNACK has taken from their consumers. This class
+ *       writes it for a stream that {@linkplain StreamValue#needsRedis8 needs it}.
  * </ul>
  *
  * <p>In the first two encodings, that time is missing. The time of the consumer's last request replaces it.
@@ -31,7 +33,6 @@ final class StreamCodec implements ValueCodec<StreamValue> {
     private static final int WITH_ACTIVE_TIMES = 21;
     private static final int WITH_PRODUCERS = 26;
     private static final int WITH_RELEASED = 27;
-    private static final String RELEASED = "released";
     /** Minimum size of a pending entry: an id, a time and a number of deliveries. */
     private static final int MIN_PENDING_BYTES = 25;
 
@@ -76,20 +77,32 @@ final class StreamCodec implements ValueCodec<StreamValue> {
             readGroup(type, stream, in);
         }
         if (type >= WITH_PRODUCERS) {
-            skipProducers(in);
+            readProducers(stream, in);
         }
     }
 
-    private static void skipProducers(RdbReader in) throws RdbFormatException {
-        readNumbers(in); // for how long, and how many messages are remembered
+    private static void readProducers(StreamValue stream, RdbReader in) throws RdbFormatException {
+        long seconds = in.readLength();
+        long messages = in.readLength();
+        check(
+                seconds >= 1
+                        && seconds <= Limits.MAX_IDMP_SECONDS
+                        && messages >= 1
+                        && messages <= Limits.MAX_IDMP_MESSAGES,
+                "settings for producers out of range");
+        StreamProducers producers = new StreamProducers();
+        producers.configure((int) seconds, (int) messages);
         for (int left = in.readCount(); left > 0; left--) {
-            in.readStringBytes();
-            for (int messages = in.readCount(); messages > 0; messages--) {
-                in.readStringBytes();
-                readNumbers(in);
+            String producer = Ascii.string(in.readStringBytes());
+            for (int own = in.readCount(); own > 0; own--) {
+                producers.record(new IdempotentId(producer, Ascii.string(in.readStringBytes())), readNumbers(in));
             }
         }
-        readNumbers(in); // how many messages were new, and how many were not
+        producers.added(in.readLength());
+        producers.duplicates(in.readLength());
+        if (producers.isUsed()) {
+            stream.producers(producers);
+        }
     }
 
     private static void readNode(StreamValue stream, RdbReader in) throws RdbFormatException {
@@ -124,30 +137,28 @@ final class StreamCodec implements ValueCodec<StreamValue> {
             deliveries[i] = in.readLength();
             check(i == 0 || ids[i].isAfter(ids[i - 1]), "pending entries out of order");
         }
+        @Nullable StreamConsumer[] owners = new StreamConsumer[pending];
         for (int left = in.readCount(); left > 0; left--) {
             StreamConsumer consumer = readConsumer(type, group, in);
             for (int own = in.readCount(); own > 0; own--) {
-                StreamId id = readId(in);
-                int index = Arrays.binarySearch(ids, id);
-                check(index >= 0 && group.pending().find(id) == null, "pending entry of another consumer, or of none");
-                group.assign(id, consumer, times[index], deliveries[index]);
+                int index = Arrays.binarySearch(ids, readId(in));
+                check(index >= 0 && owners[index] == null, "pending entry of another consumer, or of none");
+                owners[index] = consumer;
             }
         }
-        if (type >= WITH_RELEASED) {
-            for (int left = in.readCount(); left > 0; left--) {
-                StreamId id = readId(in);
-                int index = Arrays.binarySearch(ids, id);
-                check(index >= 0 && group.pending().find(id) == null, "released entry that is not pending");
-                group.assign(id, releasedOf(group), times[index], deliveries[index]);
+        for (int i = 0; i < pending; i++) { // deliveries of the same millisecond get the order of their ids
+            StreamConsumer owner = owners[i];
+            if (owner != null) {
+                group.assign(ids[i], owner, times[i], deliveries[i]);
             }
+        }
+        for (int left = type >= WITH_RELEASED ? in.readCount() : 0; left > 0; left--) {
+            StreamId id = readId(in);
+            int index = Arrays.binarySearch(ids, id);
+            check(index >= 0 && group.pending().find(id) == null, "released entry that is not pending");
+            group.release(id, deliveries[index]);
         }
         check(group.pending().size() == pending, "pending entry of no consumer");
-    }
-
-    private static StreamConsumer releasedOf(StreamGroup group) {
-        byte[] name = Ascii.bytes(RELEASED);
-        StreamConsumer present = group.consumer(name);
-        return present == null ? group.addConsumer(name, 0) : present;
     }
 
     private static StreamConsumer readConsumer(int type, StreamGroup group, RdbReader in) throws RdbFormatException {
@@ -169,14 +180,17 @@ final class StreamCodec implements ValueCodec<StreamValue> {
 
     @Override
     public int typeOf(StreamValue value) {
-        return WITH_COUNTERS;
+        return value.needsRedis8() ? WITH_RELEASED : WITH_COUNTERS;
     }
 
+    /** Leaves out nodes that have only deleted entries. Redis 8.8 refuses them. */
     @Override
     public void write(StreamValue value, RdbWriter out) {
-        out.writeLength(value.nodes());
-        for (int i = 0; i < value.nodes(); i++) {
-            writeNode(value, i, out);
+        int[] nodes =
+                IntStream.range(0, value.nodes()).filter(value::hasEntriesIn).toArray();
+        out.writeLength(nodes.length);
+        for (int node : nodes) {
+            writeNode(value, node, out);
         }
         writeRest(value, out);
     }
@@ -195,7 +209,27 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         writeNumbers(value.maxDeletedId(), out);
         out.writeLength(value.entriesAdded());
         out.writeLength(value.groups().size());
-        value.groups().forEach(group -> writeGroup(group, out));
+        boolean isForRedis8 = value.needsRedis8();
+        value.groups().forEach(group -> writeGroup(group, isForRedis8, out));
+        if (isForRedis8) {
+            writeProducers(value.producers(), out);
+        }
+    }
+
+    private static void writeProducers(StreamProducers producers, RdbWriter out) {
+        out.writeLength(producers.durationSeconds());
+        out.writeLength(producers.maxMessages());
+        out.writeLength(producers.messages().size());
+        producers.messages().forEach((producer, messages) -> {
+            out.writeString(Ascii.bytes(producer));
+            out.writeLength(messages.size());
+            messages.forEach((name, id) -> {
+                out.writeString(Ascii.bytes(name));
+                writeNumbers(id, out);
+            });
+        });
+        out.writeLength(producers.added());
+        out.writeLength(producers.duplicates());
     }
 
     private static void writeNumbers(StreamId id, RdbWriter out) {
@@ -208,7 +242,7 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         out.writeLittleEndian(Long.reverseBytes(id.sequence()), Long.BYTES);
     }
 
-    private static void writeGroup(StreamGroup group, RdbWriter out) {
+    private static void writeGroup(StreamGroup group, boolean isForRedis8, RdbWriter out) {
         out.writeString(group.name());
         writeNumbers(group.lastId(), out);
         out.writeLength(group.entriesRead());
@@ -217,7 +251,14 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         for (StreamConsumer consumer : group.consumers()) {
             out.writeString(consumer.name());
             out.writeLittleEndian(consumer.seenAtMs(), Long.BYTES);
+            if (isForRedis8) {
+                out.writeLittleEndian(consumer.activeAtMs(), Long.BYTES);
+            }
             writePending(consumer.pending(), consumer, out);
+        }
+        if (isForRedis8) {
+            out.writeLength(group.released().size());
+            group.released().forEach(entry -> writeId(entry.id(), out));
         }
     }
 
@@ -240,7 +281,7 @@ final class StreamCodec implements ValueCodec<StreamValue> {
 
     // ---- in pieces ----
 
-    /** Each node is an item. The last item has the counters and the groups. */
+    /** Each node is an item. The last item has the counters, the groups and the producers. */
     @Override
     public ItemWriter itemWriter(StreamValue value) {
         return new ItemWriter() {

@@ -12,7 +12,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.keyspace.Entry;
 import java.util.List;
 
-/** Commands that add entries to streams, remove them, and count them. */
+/** Commands that add entries to streams, trim them, and count them. */
 final class StreamCommands {
     private static final String NOT_BEHIND_THE_LAST =
             "ERR The ID specified in XADD is equal or smaller than the target stream top item";
@@ -33,11 +33,6 @@ final class StreamCommands {
                         .keys(1, 1, 1, "RW", "delete")
                         .tips("nondeterministic_output")
                         .runs(StreamCommands::trim),
-                command("xdel", -3)
-                        .flags(Flag.WRITE, Flag.FAST)
-                        .acl(Category.STREAM)
-                        .keys(1, 1, 1, "RW", "delete")
-                        .runs(StreamCommands::delete),
                 command("xlen", 2)
                         .flags(Flag.READONLY, Flag.FAST)
                         .acl(Category.STREAM)
@@ -52,6 +47,15 @@ final class StreamCommands {
 
     static StreamValue valueOf(Entry entry) {
         return Call.valueOf(entry, StreamValue.class);
+    }
+
+    /** Finds the stream of the first argument, for a change. */
+    static Entry requireStream(Call call) {
+        Entry entry = call.write(call.argument(1), StreamValue.class);
+        if (entry == null) {
+            throw new CommandException("ERR no such key");
+        }
+        return entry;
     }
 
     // ---- XADD ----
@@ -72,25 +76,59 @@ final class StreamCommands {
             call.reply().nullBulk();
             return;
         }
+        if (present != null && dropsDuplicate(call, valueOf(present), options)) {
+            return;
+        }
         StreamId id =
                 newId(options, present == null ? StreamId.MIN : valueOf(present).lastId(), call.nowMs());
         if (StreamValue.bytes(call.arguments(), fieldsAt) > StreamValue.MAX_BYTES) {
             throw new CommandException("ERR Elements are too large to be stored");
         }
         Entry entry = present != null ? present : call.writeOrAdd(key, StreamValue.class, StreamValue::new);
+        append(call, entry, present == null, id, options);
+        call.reply().bulk(id.toBytes());
+    }
+
+    /**
+     * If the producer has sent the message before, replies with the id of its entry and returns true. An effect with an
+     * id is never a duplicate. An effect without one always is, even if the message has expired since.
+     */
+    private static boolean dropsDuplicate(Call call, StreamValue stream, StreamTrimOptions options) {
+        if (options.message() == null || options.id() != null) {
+            return false;
+        }
+        StreamProducers producers = stream.producers();
+        StreamId known = call.mustObey() ? stream.lastId() : producers.find(options.message(), call.expiryTimeMs());
+        if (known == null) {
+            return false;
+        }
+        stream.editProducers().duplicates(producers.duplicates() + 1);
+        call.reply().bulk(known.toBytes());
+        return true;
+    }
+
+    /** What only Redis 8 knows travels in effects of its own, so that any replica gets at least the entry. */
+    private static void append(Call call, Entry entry, boolean isNew, StreamId id, StreamTrimOptions options) {
+        byte[] key = call.argument(1);
         StreamValue stream = valueOf(entry);
-        stream.add(id, call.arguments(), fieldsAt, call.limits());
+        stream.add(id, call.arguments(), options.idAt() + 1, call.limits());
+        stream.sweepProducers(call.expiryTimeMs());
+        StreamTrim trimmed = options.trim() == null ? null : options.trim().repeating(stream.trim(options.trim()));
+        call.propagate(StreamEffects.add(call.arguments(), options.idAt(), id, options.needsRedis8() ? null : trimmed));
+        if (isNew) {
+            StreamProducerCommands.applyDirectives(call, entry);
+        }
+        if (options.message() != null) {
+            stream.editProducers().record(options.message(), id);
+            call.propagate(StreamEffects.record(key, options.message(), id));
+        }
         call.changed(entry, EventClass.STREAM, "xadd");
-        if (options.trim() != null && stream.trim(options.trim()) > 0) {
+        if (trimmed != null) {
+            if (options.needsRedis8()) {
+                call.propagate(StreamEffects.trim(key, trimmed));
+            }
             call.event(EventClass.STREAM, "xtrim", key);
         }
-        if (options.id() == null || !options.hasSequence() || !options.isExact()) {
-            byte[][] effect = call.arguments().clone();
-            effect[options.idAt()] = id.toBytes();
-            options.resolve(effect, stream);
-            call.propagate(effect);
-        }
-        call.reply().bulk(id.toBytes());
     }
 
     /** The id of the next entry of a stream. */
@@ -111,7 +149,7 @@ final class StreamCommands {
         return id;
     }
 
-    // ---- removing ----
+    // ---- XTRIM and XLEN ----
 
     private static void trim(Call call) {
         StreamTrimOptions options = StreamTrimOptions.ofTrim(call);
@@ -120,32 +158,13 @@ final class StreamCommands {
             call.reply().integer(0);
             return;
         }
-        StreamValue stream = valueOf(entry);
-        long removed = stream.trim(options.trim());
-        if (removed > 0) {
+        StreamTrim.Result result = valueOf(entry).trim(options.trim());
+        StreamTrim trimmed = options.trim().repeating(result);
+        if (trimmed != null) {
             call.changed(entry, EventClass.STREAM, "xtrim");
-            if (!options.isExact()) {
-                byte[][] effect = call.arguments().clone();
-                options.resolve(effect, stream);
-                call.propagate(effect);
-            }
+            call.propagate(StreamEffects.trim(call.argument(1), trimmed));
         }
-        call.reply().integer(removed);
-    }
-
-    private static void delete(Call call) {
-        Entry entry = call.write(call.argument(1), StreamValue.class);
-        int deleted = 0;
-        if (entry != null) {
-            StreamValue stream = valueOf(entry);
-            for (StreamId id : StreamIds.toIds(call.arguments(), 2)) {
-                deleted += stream.delete(id) ? 1 : 0;
-            }
-            if (deleted > 0) {
-                call.changed(entry, EventClass.STREAM, "xdel");
-            }
-        }
-        call.reply().integer(deleted);
+        call.reply().integer(result.removed());
     }
 
     private static void length(Call call) {
@@ -175,10 +194,7 @@ final class StreamCommands {
                 throw CommandException.syntax();
             }
         }
-        Entry entry = call.write(call.argument(1), StreamValue.class);
-        if (entry == null) {
-            throw new CommandException("ERR no such key");
-        }
+        Entry entry = requireStream(call);
         StreamValue stream = valueOf(entry);
         check(
                 !id.isBefore(stream.maxDeletedId()),
@@ -201,7 +217,7 @@ final class StreamCommands {
         call.reply().ok();
     }
 
-    private static void check(boolean holds, String error) {
+    static void check(boolean holds, String error) {
         if (!holds) {
             throw new CommandException(error);
         }

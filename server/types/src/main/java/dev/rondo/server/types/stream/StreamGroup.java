@@ -4,28 +4,43 @@ import dev.rondo.server.encoding.ObjectSize;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.IdentityHashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A group of consumers that share the entries of a stream. It knows the last id that was delivered, and which entries
- * are pending for which consumer. Each pending entry belongs to one consumer. Consumers are in the order of their
- * names.
+ * are pending for which consumer. Each pending entry belongs to one consumer, or is released. Consumers are in the
+ * order of their names.
  */
 public final class StreamGroup {
     /** The result of {@link #entriesRead} if the number is not known. */
     public static final long UNKNOWN = -1;
 
-    private static final long OBJECT_BYTES = ObjectSize.of(4 * ObjectSize.REFERENCE + 8) + ObjectSize.of(2 * 8);
+    private static final long OBJECT_BYTES = ObjectSize.of(6 * ObjectSize.REFERENCE + 2 * 8) + ObjectSize.of(2 * 8);
     private static final long TREE_NODE_BYTES = ObjectSize.of(5 * ObjectSize.REFERENCE + 1);
-    private static final long PENDING_BYTES = ObjectSize.of(ObjectSize.REFERENCE + 4 * 8);
+    private static final long PENDING_BYTES = ObjectSize.of(ObjectSize.REFERENCE + 5 * 8);
+    private static final Comparator<PendingEntry> CLAIM_ORDER = Comparator.comparingLong(PendingEntry::deliveredAtMs)
+            .thenComparing(entry -> !entry.isReleased())
+            .thenComparingLong(entry -> entry.turn);
 
     private final byte[] name;
     private final PendingEntries pending = new PendingEntries();
     private final NavigableMap<byte[], StreamConsumer> consumers = new TreeMap<>(Arrays::compareUnsigned);
+    private final Set<PendingEntry> released = new LinkedHashSet<>();
+    /** The pending entries in {@link #CLAIM_ORDER}. Null until XREADGROUP CLAIM needs it. */
+    private @Nullable NavigableSet<PendingEntry> claimQueue;
+
+    private long turns;
     private StreamId lastId;
     private long entriesRead;
 
@@ -79,6 +94,7 @@ public final class StreamGroup {
         consumers.remove(consumer.name());
         consumer.pending.forEach(StreamId.MIN, entry -> {
             pending.remove(entry.id());
+            dequeue(entry);
             return true;
         });
     }
@@ -90,20 +106,56 @@ public final class StreamGroup {
         return pending;
     }
 
+    /** The pending entries without a consumer, in the order of their release. */
+    Collection<PendingEntry> released() {
+        return Collections.unmodifiableCollection(released);
+    }
+
+    /** Makes an entry pending without a consumer, whether or not it was pending before. */
+    public void release(StreamId id, long deliveries) {
+        put(id, null, 0, deliveries);
+    }
+
     /** Makes an entry pending for this consumer, whether or not it was pending before. */
     public void assign(StreamId id, StreamConsumer consumer, long deliveredAtMs, long deliveries) {
+        put(id, consumer, deliveredAtMs, deliveries);
+    }
+
+    private void put(StreamId id, @Nullable StreamConsumer consumer, long deliveredAtMs, long deliveries) {
         PendingEntry entry = pending.find(id);
         if (entry == null) {
-            entry = new PendingEntry(id, consumer, deliveredAtMs, deliveries);
+            entry = new PendingEntry(id);
             pending.add(entry);
-            consumer.pending.add(entry);
-            return;
+            attach(entry, consumer);
+        } else {
+            dequeue(entry);
+            if (entry.isReleased() || entry.consumer != consumer) {
+                detach(entry);
+                attach(entry, consumer);
+            }
         }
-        entry.deliveredAgain(deliveredAtMs, deliveries);
-        if (entry.consumer != consumer) {
-            entry.consumer.pending.remove(id);
-            entry.consumer = consumer;
+        entry.deliveredAtMs = deliveredAtMs;
+        entry.deliveries = deliveries;
+        entry.turn = turns++;
+        if (claimQueue != null) {
+            claimQueue.add(entry);
+        }
+    }
+
+    private void attach(PendingEntry entry, @Nullable StreamConsumer consumer) {
+        entry.consumer = consumer;
+        if (consumer == null) {
+            released.add(entry);
+        } else {
             consumer.pending.add(entry);
+        }
+    }
+
+    private void detach(PendingEntry entry) {
+        if (entry.consumer == null) {
+            released.remove(entry);
+        } else {
+            entry.consumer.pending.remove(entry.id());
         }
     }
 
@@ -113,8 +165,55 @@ public final class StreamGroup {
         if (entry == null) {
             return false;
         }
-        entry.consumer.pending.remove(id);
+        dequeue(entry);
+        detach(entry);
         return true;
+    }
+
+    // ---- XREADGROUP CLAIM ----
+
+    /**
+     * Visits the pending entries that the stream still has, until the visitor returns false. The entry that has been
+     * idle longest comes first. The group must not change meanwhile.
+     */
+    void forEachClaimable(StreamValue stream, Predicate<PendingEntry> visitor) {
+        if (claimQueue == null) {
+            claimQueue = sortedForClaims();
+        }
+        for (Iterator<PendingEntry> entries = claimQueue.iterator(); entries.hasNext(); ) {
+            PendingEntry entry = entries.next();
+            if (stream.contains(entry.id())) {
+                if (!visitor.test(entry)) {
+                    return;
+                }
+            } else if (!entry.id().isAfter(stream.lastId())) {
+                entries.remove(); // it stays pending, but later reads need not pass it again
+            }
+        }
+    }
+
+    /** Whether a client may be waiting for pending entries to become idle. */
+    boolean hasClaimQueue() {
+        return claimQueue != null;
+    }
+
+    /** Must be called when the ids of deleted entries can be used again. */
+    void refillClaimQueue() {
+        if (claimQueue != null) {
+            claimQueue = sortedForClaims();
+        }
+    }
+
+    private NavigableSet<PendingEntry> sortedForClaims() {
+        NavigableSet<PendingEntry> sorted = new TreeSet<>(CLAIM_ORDER);
+        pending.forEach(StreamId.MIN, sorted::add);
+        return sorted;
+    }
+
+    private void dequeue(PendingEntry entry) {
+        if (claimQueue != null) {
+            claimQueue.remove(entry);
+        }
     }
 
     // ---- as a whole ----
@@ -129,18 +228,26 @@ public final class StreamGroup {
             owners.put(consumer, same);
         }
         pending.forEach(StreamId.MIN, entry -> {
-            StreamConsumer owner = Objects.requireNonNull(owners.get(entry.consumer));
-            PendingEntry same = new PendingEntry(entry.id(), owner, entry.deliveredAtMs, entry.deliveries);
+            PendingEntry same = new PendingEntry(entry.id());
+            same.deliveredAtMs = entry.deliveredAtMs;
+            same.deliveries = entry.deliveries;
+            same.turn = entry.turn;
+            same.consumer = owners.get(entry.consumer);
             copy.pending.addLast(same);
-            owner.pending.addLast(same);
+            if (same.consumer != null) {
+                same.consumer.pending.addLast(same);
+            }
             return true;
         });
+        released.forEach(entry -> copy.released.add(Objects.requireNonNull(copy.pending.find(entry.id()))));
+        copy.turns = turns;
         return copy;
     }
 
     long footprintBytes() {
         long bytes = OBJECT_BYTES + TREE_NODE_BYTES + ObjectSize.ofArray(name.length);
         bytes += pending.footprintBytes() + pending.size() * PENDING_BYTES;
+        bytes += TREE_NODE_BYTES * (released.size() + (claimQueue == null ? 0L : claimQueue.size()));
         for (StreamConsumer consumer : consumers.values()) {
             bytes += TREE_NODE_BYTES + StreamConsumer.BYTES + ObjectSize.ofArray(consumer.name().length);
             bytes += consumer.pending.footprintBytes();

@@ -110,15 +110,17 @@ final class StreamGroupCommands {
     // ---- XGROUP ----
 
     /** The options of CREATE and SETID. */
-    private record Options(boolean makesStream, long entriesRead) {
+    private record Options(boolean makesStream, long entriesRead, int entriesReadAt) {
         static Options parse(Call call, boolean creates) {
             boolean makesStream = false;
             long entriesRead = StreamGroup.UNKNOWN;
+            int entriesReadAt = 0;
             for (int i = 5; i < call.count(); i++) {
                 if (creates && Arguments.is(call.argument(i), "mkstream")) {
                     makesStream = true;
                 } else if (i + 1 < call.count() && Arguments.is(call.argument(i), "entriesread")) {
                     entriesRead = call.longArgument(++i);
+                    entriesReadAt = i;
                     if (entriesRead < StreamGroup.UNKNOWN) {
                         throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
                     }
@@ -126,7 +128,18 @@ final class StreamGroupCommands {
                     throw malformed(call, "XGROUP");
                 }
             }
-            return new Options(makesStream, entriesRead);
+            return new Options(makesStream, entriesRead, entriesReadAt);
+        }
+
+        /** Sets the group's counter, at most to that of the stream, and propagates the command with the result. */
+        void apply(Call call, StreamValue stream, StreamGroup group) {
+            group.entriesRead(
+                    call.isApplying() ? entriesRead : Math.min(entriesRead, Math.max(0, stream.entriesAdded())));
+            byte[][] effect = call.arguments().clone();
+            if (entriesReadAt != 0) {
+                effect[entriesReadAt] = Ascii.decimal(group.entriesRead());
+            }
+            call.propagate(effect);
         }
     }
 
@@ -169,7 +182,11 @@ final class StreamGroupCommands {
             entry = call.writeOrAdd(call.argument(2), StreamValue.class, StreamValue::new);
             call.changed(entry);
         }
-        StreamCommands.valueOf(entry).addGroup(call.argument(3), id, options.entriesRead);
+        StreamValue stream = StreamCommands.valueOf(entry);
+        options.apply(call, stream, stream.addGroup(call.argument(3), id, StreamGroup.UNKNOWN));
+        if (present == null) {
+            StreamProducerCommands.applyDirectives(call, entry);
+        }
         changed(call, entry, "xgroup-create");
         call.reply().ok();
     }
@@ -185,7 +202,7 @@ final class StreamGroupCommands {
                 ? StreamCommands.valueOf(entry).lastId()
                 : StreamIds.toIdOrEnd(call.argument(4), 0);
         group.lastId(id);
-        group.entriesRead(options.entriesRead);
+        options.apply(call, StreamCommands.valueOf(entry), group);
         changed(call, entry, "xgroup-setid");
         call.reply().ok();
     }
@@ -232,8 +249,9 @@ final class StreamGroupCommands {
         Entry entry = call.read(call.argument(1));
         StreamGroup group = entry == null ? null : StreamCommands.valueOf(entry).group(call.argument(2));
         int acknowledged = 0;
-        if (group != null) {
-            for (StreamId id : StreamIds.toIds(call.arguments(), 3)) {
+        if (entry != null && group != null) {
+            call.slotOf(entry).changing(entry);
+            for (StreamId id : StreamIds.toIds(call.arguments(), 3, call.count())) {
                 acknowledged += group.acknowledge(id) ? 1 : 0;
             }
         }
@@ -317,12 +335,11 @@ final class StreamGroupCommands {
             if (entry.id().isAfter(range.to)) {
                 return false;
             }
-            long idleMs = call.nowMs() - entry.deliveredAtMs();
-            if (range.minIdleMs == 0 || idleMs >= range.minIdleMs) {
+            if (entry.isIdle(range.minIdleMs, call.nowMs())) {
                 reply.array(4);
                 reply.bulk(entry.id().toBytes());
-                reply.bulk(entry.consumer().name());
-                reply.integer(Math.max(0, idleMs));
+                reply.bulk(entry.consumerName());
+                reply.integer(entry.isReleased() ? -1 : Math.max(0, call.nowMs() - entry.deliveredAtMs()));
                 reply.integer(entry.deliveries());
                 listed[0]++;
             }

@@ -28,8 +28,9 @@ final class StreamIds {
         return StreamId.parse(text, 0);
     }
 
-    static StreamId[] toIds(byte[][] arguments, int from) {
-        StreamId[] ids = new StreamId[arguments.length - from];
+    /** Parses the arguments from one index up to another, which is excluded. */
+    static StreamId[] toIds(byte[][] arguments, int from, int to) {
+        StreamId[] ids = new StreamId[to - from];
         for (int i = 0; i < ids.length; i++) {
             ids[i] = toId(arguments[from + i]);
         }

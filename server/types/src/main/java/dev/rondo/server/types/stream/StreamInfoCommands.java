@@ -72,8 +72,9 @@ final class StreamInfoCommands {
             }
         }
         ReplyWriter reply = call.reply();
-        reply.map(full ? 9 : 10);
+        reply.map(full ? 15 : 16);
         counters(reply, stream);
+        producers(reply, stream.producers(), call.expiryTimeMs());
         if (full) {
             entriesAndGroups(reply, stream, count);
         } else {
@@ -102,6 +103,15 @@ final class StreamInfoCommands {
         field(reply, "recorded-first-entry-id", stream.firstId());
     }
 
+    private static void producers(ReplyWriter reply, StreamProducers producers, long nowMs) {
+        field(reply, "idmp-duration", producers.durationSeconds());
+        field(reply, "idmp-maxsize", producers.maxMessages());
+        field(reply, "pids-tracked", producers.tracked(nowMs).count());
+        field(reply, "iids-tracked", producers.tracked(nowMs).sum());
+        field(reply, "iids-added", producers.added());
+        field(reply, "iids-duplicates", producers.duplicates());
+    }
+
     private static void edges(ReplyWriter reply, StreamValue stream) {
         field(reply, "groups", stream.groups().size());
         StreamReply entries = new StreamReply(reply);
@@ -119,11 +129,12 @@ final class StreamInfoCommands {
         reply.bulk("groups");
         reply.array(stream.groups().size());
         for (StreamGroup group : stream.groups()) {
-            reply.map(7);
+            reply.map(8);
             reply.bulk("name");
             reply.bulk(group.name());
             progress(reply, stream, group);
             field(reply, "pel-count", group.pending().size());
+            field(reply, "nacked-count", group.released().size());
             pending(reply, group.pending(), count, true);
             reply.bulk("consumers");
             reply.array(group.consumers().size());
@@ -164,7 +175,7 @@ final class StreamInfoCommands {
             reply.array(withConsumer ? 4 : 3);
             reply.bulk(entry.id().toBytes());
             if (withConsumer) {
-                reply.bulk(entry.consumer().name());
+                reply.bulk(entry.consumerName());
             }
             reply.integer(entry.deliveredAtMs());
             reply.integer(entry.deliveries());

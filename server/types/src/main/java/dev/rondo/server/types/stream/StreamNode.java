@@ -3,7 +3,6 @@ package dev.rondo.server.types.stream;
 import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.resp.Ascii;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -316,19 +315,6 @@ final class StreamNode {
             pack.replace(at, Ascii.decimal(flags(at) | DELETED));
         }
         count(-entries.length, entries.length);
-    }
-
-    /** Marks all entries before the one at {@code end} as deleted. Returns how many of them were not deleted yet. */
-    int deleteUpTo(int end) {
-        int[] found = new int[live()];
-        int live = 0;
-        for (int at = first(); at != end; at = next(at)) {
-            if (!isDeleted(at)) {
-                found[live++] = at;
-            }
-        }
-        delete(Arrays.copyOf(found, live));
-        return live;
     }
 
     private void count(int moreLive, int moreDeleted) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.types.stream;
 
+import static dev.rondo.server.types.stream.StreamCommands.check;
+
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
@@ -8,7 +10,9 @@ import dev.rondo.server.command.KeyWait;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -24,16 +28,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>XREAD removes nothing from a stream, so all waiting clients receive all entries.
  *   <li>A group continues after the last entry that it has received. If the key or the group is deleted, clients that
  *       wait for new entries of the group receive an error. Otherwise they might wait forever.
+ *   <li>With CLAIM, a consumer first gets pending entries that have been idle long enough. It also waits for these.
  * </ul>
  */
 final class StreamRead implements KeyWait.Taker {
     static final long NO_WAIT = -1;
     private static final long ALL = 0;
+    private static final long NO_CLAIM = -1;
     /** Stands for the entries that no consumer of the group has received. */
     private static final StreamId NEW = StreamId.MAX;
 
     private final byte[][] keys;
     private final StreamId[] behind;
+    private final boolean[] wantsLast; // for the id "+"
     private final Options options;
 
     /**
@@ -42,19 +49,22 @@ final class StreamRead implements KeyWait.Taker {
      * @param streamsAt the index of the first key
      * @param most maximum number of entries of each stream; {@link #ALL} for all
      * @param timeoutMs maximum wait in milliseconds; 0 for no timeout, {@link #NO_WAIT} for no wait
+     * @param minIdleMs the value of CLAIM, or {@link #NO_CLAIM}
      * @param group the consumer group; null for XREAD
      */
     private record Options(
             int streamsAt,
             long most,
             long timeoutMs,
+            long minIdleMs,
             boolean noAck,
             byte @Nullable [] group,
             byte @Nullable [] consumer) {}
 
-    private StreamRead(byte[][] keys, StreamId[] behind, Options options) {
+    private StreamRead(byte[][] keys, StreamId[] behind, boolean[] wantsLast, Options options) {
         this.keys = keys;
         this.behind = behind;
+        this.wantsLast = wantsLast;
         this.options = options;
     }
 
@@ -64,7 +74,9 @@ final class StreamRead implements KeyWait.Taker {
             if (Arguments.is(arguments[i], "streams")) {
                 int rest = arguments.length - i - 1;
                 return rest % 2 == 0 ? IntStream.range(i + 1, i + 1 + rest / 2).toArray() : null;
-            } else if (Arguments.is(arguments[i], "block") || Arguments.is(arguments[i], "count")) {
+            } else if (Arguments.is(arguments[i], "block")
+                    || Arguments.is(arguments[i], "count")
+                    || Arguments.is(arguments[i], "claim")) {
                 i++;
             } else if (Arguments.is(arguments[i], "group")) {
                 i += 2;
@@ -96,19 +108,23 @@ final class StreamRead implements KeyWait.Taker {
         int streams = (call.count() - options.streamsAt) / 2;
         byte[][] keys = Arrays.copyOfRange(call.arguments(), options.streamsAt, options.streamsAt + streams);
         StreamId[] behind = new StreamId[streams];
+        boolean[] wantsLast = new boolean[streams];
         for (int i = 0; i < streams; i++) {
             StreamValue stream = call.read(keys[i], StreamValue.class);
             if (options.group != null) {
                 requireGroup(stream, keys[i], options.group);
             }
-            behind[i] = behind(stream, call.argument(options.streamsAt + streams + i), byGroup);
+            byte[] id = call.argument(options.streamsAt + streams + i);
+            behind[i] = behind(stream, id, byGroup);
+            wantsLast[i] = Ascii.cString(id).equals("+");
         }
-        return new StreamRead(keys, behind, options);
+        return new StreamRead(keys, behind, wantsLast, options);
     }
 
     private static Options options(Call call, boolean byGroup) {
         long most = ALL;
         long timeoutMs = NO_WAIT;
+        long minIdleMs = NO_CLAIM;
         boolean noAck = false;
         byte[] group = null;
         byte[] consumer = null;
@@ -117,10 +133,12 @@ final class StreamRead implements KeyWait.Taker {
             byte[] option = call.argument(i);
             int more = call.count() - i - 1;
             if (more > 0 && Arguments.is(option, "block")) {
-                refuseInScript(call);
                 timeoutMs = timeoutMs(call.argument(++i), call.nowMs());
             } else if (more > 0 && Arguments.is(option, "count")) {
                 most = Math.max(ALL, call.longArgument(++i));
+            } else if (more > 0 && Arguments.is(option, "claim")) {
+                requireGroupCommand("CLAIM", byGroup);
+                minIdleMs = minIdleMs(call.argument(++i));
             } else if (more > 0 && Arguments.is(option, "streams")) {
                 requireBalance(call, more, byGroup);
                 streamsAt = i + 1;
@@ -141,14 +159,14 @@ final class StreamRead implements KeyWait.Taker {
         if (byGroup && group == null) {
             throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
-        return new Options(streamsAt, most, timeoutMs, noAck, group, consumer);
+        return new Options(streamsAt, most, timeoutMs, minIdleMs, noAck, group, consumer);
     }
 
-    private static void refuseInScript(Call call) {
-        if (call.isInScript()) {
-            throw new CommandException("ERR " + Ascii.cString(call.argument(0))
-                    + " command is not allowed with BLOCK option from scripts");
-        }
+    private static long minIdleMs(byte[] text) {
+        long minIdleMs = Arguments.toLong(
+                text, Long.MIN_VALUE, Long.MAX_VALUE, "ERR min-idle-time is not an integer or out of range");
+        check(minIdleMs >= 0, "ERR min-idle-time must be a positive integer");
+        return minIdleMs;
     }
 
     private static long timeoutMs(byte[] text, long nowMs) {
@@ -166,8 +184,8 @@ final class StreamRead implements KeyWait.Taker {
     private static void requireBalance(Call call, int keysAndIds, boolean byGroup) {
         if (keysAndIds % 2 != 0) {
             throw new CommandException("ERR Unbalanced '" + call.spec().fullName()
-                    + "' list of streams: for each stream key an ID or '" + (byGroup ? '>' : '$')
-                    + "' must be specified.");
+                    + "' list of streams: for each stream key an " + (byGroup ? "ID or '>'" : "ID, '+', or '$'")
+                    + " must be specified.");
         }
     }
 
@@ -190,13 +208,13 @@ final class StreamRead implements KeyWait.Taker {
     /** The id after which a stream is read. */
     private static StreamId behind(@Nullable StreamValue stream, byte[] text, boolean byGroup) {
         String word = Ascii.cString(text);
-        if (word.equals("$")) {
+        if (word.equals("$") || word.equals("+")) {
             if (byGroup) {
-                throw new CommandException("ERR The $ ID is meaningless in the context of XREADGROUP: you want to read"
-                        + " the history of this consumer by specifying a proper ID, or use the > ID to get new"
-                        + " messages. The $ ID would just return an empty result set.");
+                throw new CommandException("ERR The " + word + " ID is meaningless in the context of XREADGROUP: you"
+                        + " want to read the history of this consumer by specifying a proper ID, or use the > ID to"
+                        + " get new messages. The " + word + " ID would just return an empty result set.");
             }
-            return stream == null ? StreamId.MIN : stream.lastId();
+            return stream == null || word.equals("+") ? StreamId.MIN : stream.lastId();
         }
         if (word.equals(">")) {
             if (!byGroup) {
@@ -228,7 +246,7 @@ final class StreamRead implements KeyWait.Taker {
         int served = 0;
         for (int i = 0; i < keys.length; i++) {
             Entry entry = reach(call, keys[i]);
-            if (entry != null && serve(call, entry, behind[i])) {
+            if (entry != null && serve(call, entry, behind[i], wantsLast[i])) {
                 served++;
             }
         }
@@ -244,12 +262,12 @@ final class StreamRead implements KeyWait.Taker {
         return call.slotOf(key).isLockedByMe() ? call.read(key) : null;
     }
 
-    private boolean serve(Call call, Entry entry, StreamId id) {
+    private boolean serve(Call call, Entry entry, StreamId id, boolean onlyLast) {
         StreamValue stream = StreamCommands.valueOf(entry);
         if (options.group != null && options.consumer != null) {
             return serve(call, entry, stream, requireGroup(stream, entry.name(), options.group), id, options.consumer);
         }
-        StreamId start = id.next();
+        StreamId start = onlyLast ? stream.topId() : id.next();
         if (start == null || stream.size() == 0 || !stream.topId().isAfter(id)) {
             return false;
         }
@@ -263,61 +281,112 @@ final class StreamRead implements KeyWait.Taker {
         Claims claims = new Claims(call, entry, group);
         StreamConsumer consumer = claims.consumer(consumerName);
         StreamId start = id.next(); // null for NEW, which is the greatest id
-        boolean serves = start != null || stream.hasNewFor(group);
+        List<PendingEntry> idle = start == null ? idleEntries(stream, group, call.nowMs()) : List.of();
+        boolean serves = start != null || !idle.isEmpty() || stream.hasNewFor(group);
         if (serves) {
             header(call.reply(), entry.name());
             int mark = call.reply().mark();
-            int count = start != null
-                    ? repeat(call, stream, consumer, start, claims)
-                    : deliver(call, stream, group, consumer, claims);
-            call.reply().arrayAt(mark, count);
+            Delivery delivery = new Delivery(call, stream, group, consumer, claims);
+            if (start != null) {
+                delivery.repeatFrom(start);
+            } else {
+                idle.forEach(delivery::claim);
+                delivery.deliverNew();
+            }
+            call.reply().arrayAt(mark, delivery.count);
         }
         claims.end();
         return serves;
     }
 
-    /** Replies again with the pending entries of the consumer. For a deleted entry, replies with its id alone. */
-    private int repeat(Call call, StreamValue stream, StreamConsumer consumer, StreamId start, Claims claims) {
-        StreamReply reply = new StreamReply(call.reply());
-        int[] count = {0};
-        consumer.pending().forEach(start, pending -> {
-            StreamId id = pending.id();
-            if (reply.entry(stream, id)) {
-                pending.deliveredAgain(call.nowMs(), pending.deliveries() + 1);
-                claims.claim(id, call.nowMs(), pending.deliveries());
-            } else {
-                call.reply().array(2);
-                reply.id(id);
-                call.reply().nullArray();
+    /** The pending entries that CLAIM takes. */
+    private List<PendingEntry> idleEntries(StreamValue stream, StreamGroup group, long nowMs) {
+        if (options.minIdleMs == NO_CLAIM) {
+            return List.of();
+        }
+        List<PendingEntry> idle = new ArrayList<>();
+        group.forEachClaimable(stream, pending -> {
+            if (pending.idleAtMs(options.minIdleMs) > nowMs) {
+                return false;
             }
-            return ++count[0] < most();
+            idle.add(pending);
+            return idle.size() < most();
         });
-        return count[0];
+        return idle;
     }
 
-    /**
-     * Replies with the entries that the group has not received yet. They become pending with the consumer, unless the
-     * request has the option NOACK.
-     */
-    private int deliver(Call call, StreamValue stream, StreamGroup group, StreamConsumer consumer, Claims claims) {
-        StreamReply reply = new StreamReply(call.reply());
-        int[] count = {0};
-        StreamId start = Objects.requireNonNull(group.lastId().next());
-        stream.forEach(start, StreamId.MAX, false, entry -> {
-            StreamId id = entry.id();
-            reply.entry(entry);
-            if (!options.noAck) {
-                group.assign(id, consumer, call.nowMs(), 1);
-                consumer.active(call.nowMs());
-                claims.claim(id, call.nowMs(), 1);
+    /** Gives entries of one stream to a consumer, and writes them to the reply. */
+    private final class Delivery {
+        private final Call call;
+        private final StreamReply reply;
+        private final StreamValue stream;
+        private final StreamGroup group;
+        private final StreamConsumer consumer;
+        private final Claims claims;
+        private int count;
+
+        Delivery(Call call, StreamValue stream, StreamGroup group, StreamConsumer consumer, Claims claims) {
+            this.call = call;
+            this.reply = new StreamReply(call.reply());
+            this.stream = stream;
+            this.group = group;
+            this.consumer = consumer;
+            this.claims = claims;
+        }
+
+        /** Repeats the pending entries of the consumer. For a deleted entry, replies with its id alone. */
+        void repeatFrom(StreamId start) {
+            consumer.pending().forEach(start, pending -> {
+                StreamId id = pending.id();
+                if (reply.entry(stream, id)) {
+                    assign(id, pending.nextDeliveries());
+                } else {
+                    call.reply().array(2);
+                    reply.id(id);
+                    call.reply().nullArray();
+                }
+                return ++count < most();
+            });
+        }
+
+        /** Takes over a pending entry. It stays pending even with NOACK. */
+        void claim(PendingEntry pending) {
+            StreamId id = pending.id();
+            stream.forEach(id, id, false, entry -> {
+                reply.entry(entry, Math.max(0, call.nowMs() - pending.deliveredAtMs()), pending.deliveries());
+                return false;
+            });
+            assign(id, pending.nextDeliveries());
+            consumer.active(call.nowMs());
+            count++;
+        }
+
+        /** Delivers entries that the group has not received yet. They become pending, except with NOACK. */
+        void deliverNew() {
+            if (count == most() || !stream.hasNewFor(group)) {
+                return;
             }
-            stream.deliver(group, id);
-            return ++count[0] < most();
-        });
-        if (options.noAck) {
+            stream.forEach(Objects.requireNonNull(group.lastId().next()), StreamId.MAX, false, entry -> {
+                StreamId id = entry.id();
+                if (options.minIdleMs == NO_CLAIM) {
+                    reply.entry(entry);
+                } else {
+                    reply.entry(entry, 0, 0);
+                }
+                if (!options.noAck) {
+                    assign(id, 1);
+                    consumer.active(call.nowMs());
+                }
+                stream.deliver(group, id);
+                return ++count < most();
+            });
             claims.setOn();
         }
-        return count[0];
+
+        private void assign(StreamId id, long deliveries) {
+            group.assign(id, consumer, call.nowMs(), deliveries);
+            claims.claim(id, call.nowMs(), deliveries);
+        }
     }
 
     private long most() {
@@ -346,6 +415,26 @@ final class StreamRead implements KeyWait.Taker {
             return stream == null || group == null || stream.hasNewFor(group);
         }
         return entry != null && stream != null && stream.size() > 0 && isBehindAny(stream.topId(), entry.name());
+    }
+
+    @Override
+    public boolean dependsOnTime() {
+        return options.minIdleMs != NO_CLAIM;
+    }
+
+    @Override
+    public long readyAtMs(Entry entry) {
+        long[] atMs = {KeyWait.NEVER};
+        if (options.group != null && entry.value() instanceof StreamValue stream) {
+            StreamGroup group = stream.group(options.group);
+            if (group != null) {
+                group.forEachClaimable(stream, oldest -> {
+                    atMs[0] = oldest.idleAtMs(options.minIdleMs);
+                    return false;
+                });
+            }
+        }
+        return atMs[0];
     }
 
     private boolean isBehindAny(StreamId id, byte[] key) {

@@ -27,6 +27,18 @@ final class StreamReply implements ElementVisitor {
 
     void entry(StreamEntry entry) {
         reply.array(2);
+        idAndFields(entry);
+    }
+
+    /** Writes an entry for XREADGROUP CLAIM, with its state before this delivery. */
+    void entry(StreamEntry entry, long idleMs, long deliveries) {
+        reply.array(4);
+        idAndFields(entry);
+        reply.integer(idleMs);
+        reply.integer(deliveries);
+    }
+
+    private void idAndFields(StreamEntry entry) {
         id(entry.id());
         reply.array(2 * entry.fields());
         entry.forEach(this);

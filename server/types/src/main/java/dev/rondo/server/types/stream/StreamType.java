@@ -28,6 +28,8 @@ public enum StreamType implements TypeDefinition<StreamValue> {
     public List<CommandSpec> commands() {
         return CommandFamily.concat(
                 StreamCommands.commands(),
+                StreamDeleteCommands.commands(),
+                StreamProducerCommands.commands(),
                 StreamReadCommands.commands(),
                 StreamGroupCommands.commands(),
                 StreamClaimCommands.commands(),
@@ -54,6 +56,19 @@ public enum StreamType implements TypeDefinition<StreamValue> {
             digestId(stream.maxDeletedId(), digest);
             digest.number(stream.entriesAdded());
             stream.groups().forEach(group -> digestGroup(group, digest));
+            digestProducers(stream.producers(), digest);
+        }
+    }
+
+    /**
+     * Adds nothing for unused producers, so that older nodes get the same digest. Leaves out the messages, because each
+     * node frees them by its own clock. Their counter shows if one was missed.
+     */
+    private static void digestProducers(StreamProducers producers, ValueDigest digest) {
+        if (producers.isUsed()) {
+            digest.number(producers.durationSeconds());
+            digest.number(producers.maxMessages());
+            digest.number(producers.added());
         }
     }
 
@@ -62,6 +77,10 @@ public enum StreamType implements TypeDefinition<StreamValue> {
         digest.bytes(group.name());
         digestId(group.lastId(), digest);
         digest.number(group.entriesRead());
+        for (PendingEntry entry : group.released()) {
+            digestId(entry.id(), digest);
+            digest.number(entry.deliveries());
+        }
         for (StreamConsumer consumer : group.consumers()) {
             digest.bytes(consumer.name());
             consumer.pending().forEach(StreamId.MIN, entry -> {

@@ -5,9 +5,11 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -31,12 +33,14 @@ public final class StreamValue extends Value {
     public static final int MAX_BYTES = 1 << 30;
 
     private static final long OBJECT_BYTES =
-            ObjectSize.of(6 * ObjectSize.REFERENCE + 3 * 8 + 8 + 4 + 8) + 4 * ObjectSize.of(2 * 8);
+            ObjectSize.of(7 * ObjectSize.REFERENCE + 3 * 8 + 8 + 4 + 8) + 4 * ObjectSize.of(2 * 8);
     private static final long NODE_BYTES = ObjectSize.of(2 * ObjectSize.REFERENCE + 4)
             + ObjectSize.of(2 * 8)
             + ObjectSize.of(ObjectSize.REFERENCE + 3 * 4);
     /** The number of nodes that are measured to estimate the memory of a long stream. */
     private static final int SAMPLED_NODES = 16;
+
+    private static final byte[] CONSUMER_OF_RELEASED = Ascii.bytes("released");
 
     /** Receives entries of a stream, which must not change meanwhile. */
     @FunctionalInterface
@@ -53,6 +57,7 @@ public final class StreamValue extends Value {
     private StreamId maxDeletedId = StreamId.MIN;
     private long entriesAdded;
     private @Nullable NavigableMap<byte[], StreamGroup> groups; // null while there are none
+    private @Nullable StreamProducers producers; // null until first changed
     private long steps;
     private long groupBytes; // measured some changes ago
     private int changesUntilGroups;
@@ -114,6 +119,9 @@ public final class StreamValue extends Value {
     }
 
     public void lastId(StreamId id) {
+        if (id.isBefore(lastId)) {
+            groups().forEach(StreamGroup::refillClaimQueue);
+        }
         lastId = id;
     }
 
@@ -259,28 +267,59 @@ public final class StreamValue extends Value {
         return true;
     }
 
-    /** Removes the oldest entries and returns their number. */
-    public long trim(StreamTrim trim) {
+    /** Removes the oldest entries. As in Redis, it ends with the first node that it does not reach as a whole. */
+    public StreamTrim.Result trim(StreamTrim trim) {
         long before = length;
-        while (nodes.count() > 0 && !trim.isShortEnough(length)) {
-            StreamNode first = nodes.get(0);
-            if (trim.limit() != 0 && before - length + first.live() > trim.limit()) {
+        StreamId end = StreamId.MIN;
+        int place = 0;
+        while (place < nodes.count() && !trim.isShortEnough(length)) {
+            StreamNode node = nodes.get(place);
+            if (trim.limit() != 0 && before - length + node.live() > trim.limit()
+                    || trim.policy() == DeletePolicy.ACKED && node.live() > 0 && isUnread(node.id())) {
                 break;
             }
-            if (trim.takesWhole(first, length)) {
-                length -= first.live();
-                nodes.removeFirst();
-                continue;
+            boolean isWhole = trim.takesWhole(node, length);
+            boolean ignoresGroups = trim.policy() == DeletePolicy.KEEPREF;
+            if (isWhole && ignoresGroups) {
+                length -= node.live();
+                end = node.id(node.last()).next();
+            } else if (!ignoresGroups || !trim.wholeNodes()) {
+                end = trimEntries(node, trim, isWhole);
             }
-            if (!trim.wholeNodes()) {
-                length -= first.deleteUpTo(trim.end(first, length));
+            if (!isWhole) {
+                break;
             }
-            break;
+            if (ignoresGroups || node.live() == 0) {
+                nodes.remove(place);
+            } else {
+                place++;
+            }
         }
         if (length != before) {
             findEdges();
         }
-        return before - length;
+        return new StreamTrim.Result(before - length, end);
+    }
+
+    /** Marks entries of a node as deleted. Returns the {@linkplain StreamTrim.Result#end end} of the trim so far. */
+    private @Nullable StreamId trimEntries(StreamNode node, StreamTrim trim, boolean isWhole) {
+        int[] taken = new int[node.live()];
+        int count = 0;
+        int at = node.first();
+        for (; at != StreamNode.NONE && (isWhole || trim.takes(node, at, length - count)); at = node.next(at)) {
+            if (node.isDeleted(at) || trim.policy() == DeletePolicy.ACKED && isNeeded(node.id(at))) {
+                continue;
+            }
+            if (trim.policy() == DeletePolicy.DELREF) {
+                StreamId id = node.id(at);
+                groups().forEach(group -> group.acknowledge(id));
+            }
+            taken[count++] = at;
+        }
+        StreamId end = at == StreamNode.NONE ? node.id(node.last()).next() : node.id(at);
+        node.delete(Arrays.copyOf(taken, count));
+        length -= count;
+        return end;
     }
 
     private void findEdges() {
@@ -294,11 +333,6 @@ public final class StreamValue extends Value {
             topId = entry.id();
             return false;
         });
-    }
-
-    /** The first id that is stored, deleted or not; {@link StreamId#MAX} if there is none. */
-    public StreamId firstHeldId() {
-        return nodes.count() == 0 ? StreamId.MAX : nodes.get(0).id(nodes.get(0).first());
     }
 
     /** As in Redis, assumes that all groups have as many pending entries as the first. */
@@ -342,15 +376,31 @@ public final class StreamValue extends Value {
         return length > 0 && topId.isAfter(group.lastId());
     }
 
-    /**
-     * Records that the group receives the next entry. The group's counter stays known unless a deletion makes it
-     * uncertain.
-     */
+    /** Whether a group has yet to receive or to acknowledge this id. */
+    boolean isNeeded(StreamId id) {
+        return isUnread(id)
+                || groups().stream().anyMatch(group -> group.pending().find(id) != null);
+    }
+
+    private boolean isUnread(StreamId id) {
+        return groups().stream().anyMatch(group -> id.isAfter(group.lastId()));
+    }
+
+    /** Records that the group receives the next entry. Its counter goes on unless it may have skipped an entry. */
     public void deliver(StreamGroup group, StreamId id) {
+        advance(group, id, group.lastId().isBefore(firstId) || isDeletedFrom(group.lastId()));
+    }
+
+    /** Like {@link #deliver}, by the rule of Redis 7.2. Older nodes use it, and don't propagate the counter. */
+    void replayDelivery(StreamGroup group, StreamId id) {
+        advance(group, id, isDeletedFrom(id));
+    }
+
+    private void advance(StreamGroup group, StreamId id, boolean mayHaveSkipped) {
         if (!id.isAfter(group.lastId())) {
             return;
         }
-        if (group.entriesRead() != StreamGroup.UNKNOWN && !isDeletedFrom(id)) {
+        if (group.entriesRead() != StreamGroup.UNKNOWN && !mayHaveSkipped) {
             group.entriesRead(group.entriesRead() + 1);
         } else if (entriesAdded != 0) {
             group.entriesRead(entriesUpTo(id));
@@ -360,10 +410,7 @@ public final class StreamValue extends Value {
 
     /** Whether an entry with this id or a higher one may have been deleted individually. */
     private boolean isDeletedFrom(StreamId id) {
-        return length > 0
-                && !maxDeletedId.equals(StreamId.MIN)
-                && !firstId.isAfter(maxDeletedId)
-                && !id.isAfter(maxDeletedId);
+        return length > 0 && !maxDeletedId.equals(StreamId.MIN) && !id.isAfter(maxDeletedId);
     }
 
     /** The number of entries ever added up to this id; {@link StreamGroup#UNKNOWN} if it is uncertain. */
@@ -380,15 +427,69 @@ public final class StreamValue extends Value {
 
     /** The number of entries that were not delivered to the group yet; null if it is uncertain. */
     public @Nullable Long lag(StreamGroup group) {
-        if (entriesAdded == 0) {
+        if (entriesAdded == 0 || length == 0) {
             return 0L;
+        }
+        if (group.lastId().isBefore(firstId) && maxDeletedId.isBefore(firstId)) {
+            return length;
         }
         boolean isCounted = group.entriesRead() != StreamGroup.UNKNOWN && !isDeletedFrom(group.lastId());
         long read = isCounted ? group.entriesRead() : entriesUpTo(group.lastId());
         return read == StreamGroup.UNKNOWN ? null : (Long) (entriesAdded - read);
     }
 
+    // ---- idempotent producers ----
+
+    /** The producers, which the caller must not change. */
+    StreamProducers producers() {
+        return producers == null ? new StreamProducers() : producers;
+    }
+
+    void producers(StreamProducers loaded) {
+        producers = loaded;
+    }
+
+    /** The producers, for a change. Most streams never need this object. */
+    public StreamProducers editProducers() {
+        if (producers == null) {
+            producers = new StreamProducers();
+        }
+        return producers;
+    }
+
+    /** Frees some expired messages. The last id limits the time, so a late replay forgets no more than the primary. */
+    void sweepProducers(long nowMs) {
+        if (producers != null) {
+            producers.sweep(Long.compareUnsigned(lastId.ms(), nowMs) < 0 ? lastId.ms() : nowMs);
+        }
+    }
+
     // ---- as a whole ----
+
+    /** Whether the stream has released entries or idempotent producers. Valkey and Redis 7 can't load them. */
+    public boolean needsRedis8() {
+        return producers != null && producers.isUsed()
+                || groups().stream().anyMatch(group -> !group.released().isEmpty());
+    }
+
+    /** A copy without producers. Released entries belong to a consumer "released", and anyone can claim them. */
+    public StreamValue forOlderServers() {
+        StreamValue copy = copy();
+        copy.producers = null;
+        for (StreamGroup group : copy.groups()) {
+            for (PendingEntry entry : List.copyOf(group.released())) {
+                StreamConsumer present = group.consumer(CONSUMER_OF_RELEASED);
+                StreamConsumer owner = present == null ? group.addConsumer(CONSUMER_OF_RELEASED, 0) : present;
+                group.assign(entry.id(), owner, 0, entry.deliveries());
+            }
+        }
+        return copy;
+    }
+
+    /** Whether a node has an entry that is not deleted. */
+    boolean hasEntriesIn(int node) {
+        return nodes.get(node).live() > 0;
+    }
 
     /** The number of nodes. */
     public int nodes() {
@@ -443,6 +544,7 @@ public final class StreamValue extends Value {
         copy.lastId = lastId;
         copy.maxDeletedId = maxDeletedId;
         copy.entriesAdded = entriesAdded;
+        copy.producers = producers == null ? null : producers.copy();
         if (groups != null) {
             copy.groups = new TreeMap<>(Arrays::compareUnsigned);
             for (StreamGroup group : groups.values()) {
@@ -454,7 +556,7 @@ public final class StreamValue extends Value {
 
     @Override
     public long footprintBytes() {
-        return entryBytes() + groupBytes();
+        return entryBytes() + groupBytes() + producerBytes();
     }
 
     /** Measures the groups only once in as many changes as there are consumers. */
@@ -468,7 +570,11 @@ public final class StreamValue extends Value {
         } else if (groups == null) {
             groupBytes = 0;
         }
-        return entryBytes() + groupBytes;
+        return entryBytes() + groupBytes + producerBytes();
+    }
+
+    private long producerBytes() {
+        return producers == null ? 0 : producers.footprintBytes();
     }
 
     private long groupBytes() {

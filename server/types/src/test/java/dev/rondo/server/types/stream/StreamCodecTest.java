@@ -83,17 +83,50 @@ class StreamCodecTest {
     }
 
     @Example
-    void entriesThatWereTakenFromTheirConsumerCanBeClaimed() throws RdbFormatException {
+    void olderServersGetAConsumerForReleasedEntries() throws RdbFormatException {
         assertTrue(DumpPayload.isIntact(HexFormat.of().parseHex(WITH_RELEASED)));
         assertEquals(
                 "1-1 f v 2-1 f v 3-1 f v last 3-1 deleted 0-0 added 3 g at 2-1 read 2 c: 2-1 x1 released: 1-1 x1",
-                text(parse(WITH_RELEASED)));
+                text(parse(WITH_RELEASED).forOlderServers()));
+        assertEquals(19, parse(WITH_RELEASED).forOlderServers().rdbType());
+        assertEquals(19, parse(WITH_PRODUCERS).forOlderServers().rdbType());
     }
 
     @Example
-    void idempotentProducersAreForgotten() throws RdbFormatException {
+    void producersAndReleasedEntriesAreWrittenAsRedisWritesThem() throws RdbFormatException {
         assertEquals(
-                "4-1 k v 1798087431860-0 k v2 last 1798087431860-0 deleted 0-0 added 2", text(parse(WITH_PRODUCERS)));
+                WITH_PRODUCERS,
+                HexFormat.of()
+                        .formatHex(
+                                DumpPayload.uncompressed(parse(WITH_PRODUCERS).copy())));
+        String behindTheNode = WITH_RELEASED.substring(WITH_RELEASED.indexOf("ff0303"), WITH_RELEASED.length() - 16);
+        assertTrue(HexFormat.of()
+                .formatHex(DumpPayload.of(parse(WITH_RELEASED).copy()))
+                .contains(behindTheNode));
+    }
+
+    @Example
+    void aPlainStreamOfRedis8IsWrittenInTheOldForm() throws RdbFormatException {
+        StreamValue stream = parse(WITH_RELEASED);
+        stream.groups().forEach(group -> group.acknowledge(new StreamId(1, 1)));
+        assertEquals(19, stream.rdbType());
+    }
+
+    @Example
+    void aNodeOfDeletedEntriesIsNotWritten() throws RdbFormatException {
+        StreamValue stream = parse(OF_7_0);
+        stream.delete(stream.topId());
+        stream.trim(new StreamTrim(0, stream.lastId(), false, 0, DeletePolicy.KEEPREF));
+        assertEquals(1, stream.nodes());
+        assertEquals(0, ((StreamValue) DumpPayload.parse(DumpPayload.of(stream), BuiltIns.TYPES)).nodes());
+    }
+
+    @Example
+    void theIdOfAMessageIsThatOfRedis() {
+        byte[][] fields =
+                Arrays.stream("a 1 bb 22 a 1".split(" ")).map(Ascii::bytes).toArray(byte[][]::new);
+        String name = IdempotentId.ofContent(new byte[1], fields, 0).name();
+        assertEquals("1f0ebbe0847b4d33dc86cdfcd3443be7", HexFormat.of().formatHex(Ascii.bytes(name)));
     }
 
     private static StreamConsumer consumer(StreamValue stream, String name) {
@@ -141,7 +174,11 @@ class StreamCodecTest {
 
     @Example
     void bytesThatWereCutOffOrChangedDoNoHarm() {
-        byte[] bytes = HexFormat.of().parseHex(OF_7_2);
+        List.of(OF_7_2, WITH_RELEASED, WITH_PRODUCERS)
+                .forEach(hex -> cutAndChange(HexFormat.of().parseHex(hex)));
+    }
+
+    private static void cutAndChange(byte[] bytes) {
         for (int i = 1; i < bytes.length - 10; i++) {
             byte[] part = Arrays.copyOf(bytes, i);
             assertThrows(RdbFormatException.class, () -> DumpPayload.parse(part, BuiltIns.TYPES));

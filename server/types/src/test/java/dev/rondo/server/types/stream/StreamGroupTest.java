@@ -38,7 +38,7 @@ class StreamGroupTest {
     }
 
     private static String text(PendingEntry entry) {
-        return entry.id() + " " + Ascii.string(entry.consumer().name()) + " " + entry.deliveredAtMs() + " "
+        return entry.id() + " " + Ascii.string(entry.consumerName()) + " " + entry.deliveredAtMs() + " "
                 + entry.deliveries();
     }
 
@@ -78,7 +78,7 @@ class StreamGroupTest {
         assertSame(group, model);
         StreamGroup copy = group.copy();
         group.consumers().forEach(each -> each.pending().forEach(StreamId.MIN, entry -> {
-            entry.deliveredAgain(0, 0);
+            group.assign(entry.id(), each, 0, 0);
             return true;
         }));
         assertSame(copy, model);

@@ -25,7 +25,7 @@ class StreamValueTest {
     private static final Limits[] LIMITS = {Limits.DEFAULT, SMALL_NODES, limits(0, 1), limits(0, 0), limits(64, 0)};
 
     private static Limits limits(long nodeBytes, long nodeEntries) {
-        return new Limits(512, 64, 512, 128, 64, 128, 64, -2, nodeBytes, nodeEntries, 3000);
+        return new Limits(512, 64, 512, 128, 64, 128, 64, -2, nodeBytes, nodeEntries, 3000, 100, 100);
     }
 
     private static StreamId id(long ms, long sequence) {
@@ -173,7 +173,7 @@ class StreamValueTest {
         StreamId minId = random.nextBoolean() ? some(random, stream, model) : null;
         int most = random.nextInt(20);
         long before = stream.size();
-        long removed = stream.trim(new StreamTrim(most, minId, wholeNodes, limit));
+        long removed = trim(stream, most, minId, wholeNodes, limit);
         long wanted = minId == null
                 ? Math.max(0, before - most)
                 : model.headMap(minId).size();
@@ -197,19 +197,44 @@ class StreamValueTest {
 
     // ---- trimming ----
 
+    private static long trim(StreamValue stream, long most, StreamId minId, boolean wholeNodes, long limit) {
+        return stream.trim(new StreamTrim(most, minId, wholeNodes, limit, DeletePolicy.KEEPREF))
+                .removed();
+    }
+
+    @Property(tries = 200)
+    void aTrimIsRepeatedExactlyOnNodesOfAnotherSize(@ForAll long seed, @ForAll DeletePolicy policy) {
+        List<StreamValue> streams = List.of(numbered(30, SMALL_NODES), numbered(30, Limits.DEFAULT));
+        for (StreamValue stream : streams) {
+            Random same = new Random(seed);
+            StreamGroup group = stream.addGroup(Ascii.bytes("g"), id(same.nextInt(35), 0), 0);
+            for (int i = 0; i < 8; i++) {
+                group.release(id(same.nextInt(30), 0), 1);
+                stream.delete(id(same.nextInt(30), 0));
+            }
+        }
+        Random random = new Random(~seed);
+        StreamId minId = random.nextBoolean() ? id(random.nextInt(35), 0) : null;
+        StreamTrim trim = new StreamTrim(random.nextInt(25), minId, random.nextBoolean(), random.nextInt(15), policy);
+        StreamTrim repeated = trim.repeating(streams.get(0).trim(trim));
+        if (repeated != null) {
+            streams.get(1).trim(repeated);
+        }
+        assertEquals(content(streams.get(0)), content(streams.get(1)));
+    }
+
     @Example
     void approximateTrimmingTakesWholeNodesOnly() {
         StreamValue stream = numbered(25, SMALL_NODES);
         assertEquals(5, stream.nodes());
-        assertEquals(0, stream.trim(new StreamTrim(21, null, true, 0)));
-        assertEquals(5, stream.trim(new StreamTrim(18, null, true, 0)));
-        assertEquals(5, stream.trim(new StreamTrim(0, id(12, 0), true, 0)));
+        assertEquals(0, trim(stream, 21, null, true, 0));
+        assertEquals(5, trim(stream, 18, null, true, 0));
+        assertEquals(5, trim(stream, 0, id(12, 0), true, 0));
         assertEquals(id(11, 0), stream.firstId());
-        assertEquals(0, stream.trim(new StreamTrim(0, null, true, 4)));
-        assertEquals(5, stream.trim(new StreamTrim(0, null, true, 9)));
-        assertEquals(10, stream.trim(new StreamTrim(0, null, true, 0)));
+        assertEquals(0, trim(stream, 0, null, true, 4));
+        assertEquals(5, trim(stream, 0, null, true, 9));
+        assertEquals(10, trim(stream, 0, null, true, 0));
         assertEquals(0, stream.nodes());
-        assertEquals(StreamId.MAX, stream.firstHeldId());
     }
 
     /** As in Redis: trimming to an id looks at the last entry of a node, though that is deleted. */
@@ -217,9 +242,8 @@ class StreamValueTest {
     void aNodeWithoutEntriesStaysIfADeletedOneIsBehindTheId() {
         StreamValue stream = numbered(7, SMALL_NODES);
         stream.delete(id(5, 0));
-        assertEquals(4, stream.trim(new StreamTrim(0, id(5, 0), false, 0)));
+        assertEquals(4, trim(stream, 0, id(5, 0), false, 0));
         assertEquals(2, stream.nodes());
-        assertEquals(id(1, 0), stream.firstHeldId());
         assertEquals(List.of("6-0 f 6", "7-0 f 7"), content(stream));
         assertEquals(id(6, 0), stream.firstId());
     }
@@ -248,11 +272,7 @@ class StreamValueTest {
                         return random.nextBoolean();
                     });
                 }
-                case 1 -> {
-                    if (!stream.firstId().isAfter(group.lastId())) { // else what nobody has read would be lost
-                        stream.trim(new StreamTrim(0, group.lastId(), false, 0));
-                    }
-                }
+                case 1 -> trim(stream, random.nextInt(8), null, false, 0);
                 default -> add(stream, behind(random, stream.lastId()), "f v", SMALL_NODES);
             }
             int[] left = {0};
@@ -297,13 +317,13 @@ class StreamValueTest {
         before = stream.steps();
         for (int i = 0; i < 1000; i++) {
             add(stream, id(300_000 + i, 0), "f v", Limits.DEFAULT);
-            assertEquals(1, stream.trim(new StreamTrim(200_000, null, false, 0)));
+            assertEquals(1, trim(stream, 200_000, null, false, 0));
         }
         long perTrim = (stream.steps() - before) / 1000;
         assertTrue(perTrim <= 250, perTrim + " steps");
 
         before = stream.steps();
-        assertEquals(99_000, stream.trim(new StreamTrim(101_000, null, true, 0)));
+        assertEquals(99_000, trim(stream, 101_000, null, true, 0));
         assertTrue(stream.steps() - before <= 2 * 990 + 300, stream.steps() - before + " steps");
     }
 

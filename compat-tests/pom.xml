@@ -25,7 +25,7 @@
 
   <properties>
     <!-- Tests that need more than a JDK and redis-server: ./rondo test includes them where they can run. -->
-    <excluded.tags>node,python,spring,browser</excluded.tags>
+    <excluded.tags>node,python,spring,browser,redis8,valkey</excluded.tags>
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>

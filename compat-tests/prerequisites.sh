@@ -38,6 +38,41 @@ require_redis() {
     done
 }
 
+# Whether a version of a server is anywhere on the PATH: has_server PROGRAM PRODUCT VERSION
+has_server() (
+    IFS=:
+    for folder in $PATH; do
+        "$folder/$1" --version 2>/dev/null </dev/null | grep -qF "$2 server v=$3." && return 0
+    done
+    return 1
+)
+
+# Finds Redis 8.8 and Valkey 9.1. Sets $redis8 and $valkey to what is not compared, or to nothing.
+find_references() {
+    redis8='' valkey=''
+    PATH=$PATH:$root/target/redis-server/bin:$root/target/valkey-server/bin
+    has_server redis-server Redis 8.8 ||
+        redis8="No reference for the commands, options and files that came after the installed redis-server: Redis 8.8 is missing. ./rondo references installs it."
+    has_server valkey-server Valkey 9.1 ||
+        valkey="No reference for the commands, replies and files of Valkey: Valkey 9.1 is missing. ./rondo references installs it."
+}
+
+install_references() {
+    find_references
+    [ -z "$redis8" ] || install_reference redis-server 8.8
+    [ -z "$valkey" ] || install_reference valkey-server 9.1
+    echo "Redis 8.8 and Valkey 9.1 are installed."
+}
+
+# Each gets a folder of its own, because Valkey brings a redis-server too: install_reference PACKAGE VERSION
+install_reference() {
+    command -v micromamba >/dev/null || fail "micromamba is missing. Install it, or put $1 $2 on the PATH."
+    echo "Installing $1 $2 from conda-forge..." >&2
+    mkdir -p "$root/target"
+    timeout -k 5 180 micromamba create -q -y -p "$root/target/$1" -c conda-forge "$1=$2" \
+        >"$root/target/$1.log" 2>&1 </dev/null || fail "$1 $2 could not be installed; see $root/target/$1.log"
+}
+
 # Installs the clients that are tried in Node.js beside their scripts, from the registry that npm is configured for.
 # Whatever goes wrong says only why they are not tried: it sets $node_clients to that, or to nothing.
 install_node_clients() {

@@ -20,8 +20,13 @@ public final class RedisServers {
         return new String[] {"--hz", "500", "--dynamic-hz", "no"};
     }
 
+    /** {@link Reference#REDIS} if it is installed, and otherwise the first redis-server on the PATH. */
+    public static Path program() {
+        return Reference.REDIS.isInstalled() ? Reference.REDIS.program() : Path.of("redis-server");
+    }
+
     public static ServerProcess plain(String... directives) {
-        return plainOf(Path.of("redis-server"), directives);
+        return plainOf(program(), directives);
     }
 
     /** Like {@link #plain}, with another program, such as valkey-server. */
@@ -31,10 +36,14 @@ public final class RedisServers {
 
     /** Starts a Redis Cluster of one node that owns all slots. It keeps serving if some slots are removed. */
     public static ServerProcess clusterOfOne(String... directives) {
+        return clusterOfOne(program(), directives);
+    }
+
+    public static ServerProcess clusterOfOne(Path program, String... directives) {
         List<String> all =
                 new ArrayList<>(List.of("--cluster-enabled", "yes", "--cluster-require-full-coverage", "no"));
         all.addAll(List.of(directives));
-        ServerProcess server = plain(all.toArray(String[]::new));
+        ServerProcess server = plainOf(program, all.toArray(String[]::new));
         try (RespConnection connection = server.connect()) {
             connection.command("CLUSTER", "ADDSLOTSRANGE", "0", "16383");
             Awaitility.await()

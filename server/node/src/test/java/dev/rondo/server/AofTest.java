@@ -21,6 +21,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -101,6 +102,22 @@ class AofTest {
             assertEquals(0L, client.call("DBSIZE"));
             client.call("SELECT", "1");
             assertEquals("1", client.call("GET", "a"));
+        }
+    }
+
+    @Test
+    void commandsThatOnlyOtherServersLogAreUnderstood() throws Exception {
+        String log = Stream.of(
+                        "SCRIPT LOAD return",
+                        "MSET a 1 b 1 c 1",
+                        "TRIMSLOTS RANGES 2 0 1 3000 3300",
+                        "CLUSTER FLUSHSLOT 7365")
+                .map(line -> Ascii.string(WireClient.request(line.split(" "))))
+                .collect(Collectors.joining());
+        Files.writeString(folder.resolve("appendonly.aof"), log);
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            assertEquals(List.of("a"), client.call("KEYS", "*"));
         }
     }
 

@@ -34,7 +34,7 @@ final class ScriptedSource implements AutoCloseable {
         replica = server.accept();
         replica.setSoTimeout(TIMEOUT_MS);
         BufferedReader in = new BufferedReader(new InputStreamReader(replica.getInputStream(), StandardCharsets.UTF_8));
-        write("+OK\r\n+OK\r\n");
+        write("+OK\r\n+OK\r\n-ERR Unrecognized REPLCONF option: version\r\n");
         return Integer.parseInt(in.lines()
                 .dropWhile(line -> !line.equals("PSYNC"))
                 .skip(4)

@@ -22,15 +22,21 @@ final class RandomWrites {
     private static final Set<String> ERASING = Set.of("FLUSHALL", "FLUSHDB");
 
     private final RandomGenerator random = new Random(Long.getLong("rondo.replication.seed", 1));
+    private final List<CommandFamily> families;
     private final Predicate<Command> leftOut;
 
     RandomWrites(Predicate<Command> leftOut) {
+        this(Families.all(), leftOut);
+    }
+
+    RandomWrites(List<CommandFamily> families, Predicate<Command> leftOut) {
+        this.families = families;
         this.leftOut = leftOut;
     }
 
     /** Plays an episode of each family, with transactions and commands on any key in between. */
     void play(ServerProcess server) {
-        for (CommandFamily family : Families.all()) {
+        for (CommandFamily family : families) {
             if (Set.of("acl", "connection").contains(family.name())) {
                 continue;
             }

@@ -40,21 +40,22 @@ class RedisReplicationIT {
         redis.close();
     }
 
-    private static ConditionFactory eventually() {
+    static ConditionFactory eventually() {
         return Awaitility.await()
                 .atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(20))
                 .ignoreExceptionsInstanceOf(RuntimeException.class);
     }
 
-    private static void awaitInfo(ServerProcess server, String text) {
+    static void awaitInfo(ServerProcess server, String text) {
         eventually().untilAsserted(() -> {
-            String info = server.ask("INFO", "replication", "stats").asText();
+            String info =
+                    server.ask("INFO", "replication", "stats", "persistence").asText();
             assertTrue(info.contains(text), info);
         });
     }
 
-    private static void awaitCaughtUp(ServerProcess primary, ServerProcess replica) {
+    static void awaitCaughtUp(ServerProcess primary, ServerProcess replica) {
         String mark = UUID.randomUUID().toString();
         assertEquals(OK, primary.ask("SET", "mark", mark));
         eventually()

@@ -45,6 +45,11 @@ public final class DataTypes implements RdbValue.Decoder {
         return codecOf(rdbType, in).read(rdbType, in);
     }
 
+    @Override
+    public boolean hasModuleType(String name) {
+        return byModuleName.containsKey(name);
+    }
+
     /** Reads the start of the first piece of a value; see {@link PieceWriter}. */
     ItemReader itemReader(RdbReader in) throws RdbFormatException {
         int rdbType = in.readByte();

@@ -1,5 +1,6 @@
 package dev.rondo.server.datatype;
 
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbWriter;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +16,13 @@ public final class FrozenMembers<M> {
     private static final int PART_STEPS = 256;
 
     private final MemberItems<M> items;
-    private final RdbWriter start = RdbWriter.uncompressed();
+    private final RdbWriter start;
     private final int rdbVersion;
     private final ArrayDeque<M> part = new ArrayDeque<>();
     private long unwritten; // members that the start announces, and that are not written yet
 
-    private FrozenMembers(byte[] key, long expireAtMs, Value value, MemberItems<M> items) {
+    private FrozenMembers(byte[] key, long expireAtMs, Value value, MemberItems<M> items, Dialect dialect) {
+        this.start = new RdbWriter(dialect, false);
         this.items = items;
         this.unwritten = value.size();
         this.rdbVersion = start.beginKey(key, expireAtMs, value);
@@ -33,9 +35,9 @@ public final class FrozenMembers<M> {
      *
      * @return null if the snapshot must take a {@link Value#copy} instead
      */
-    public static @Nullable FrozenMembers<?> of(byte[] key, long expireAtMs, Value value) {
+    public static @Nullable FrozenMembers<?> of(byte[] key, long expireAtMs, Value value, Dialect dialect) {
         MemberItems<?> items = value.pieces() > 1 ? DataType.of(value).freeze(value) : null;
-        return items == null ? null : new FrozenMembers<>(key, expireAtMs, value, items);
+        return items == null ? null : new FrozenMembers<>(key, expireAtMs, value, items, dialect);
     }
 
     /** Writes what precedes the members, and returns the RDB version that a reader must support. */

@@ -2,6 +2,8 @@ package dev.rondo.server.datatype;
 
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.rdb.Dialect;
+import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbValue;
 import dev.rondo.server.rdb.RdbWriter;
 import java.util.ArrayList;
@@ -31,8 +33,13 @@ public abstract class Value implements RdbValue {
     }
 
     @Override
-    public final int rdbType() {
-        return DataType.of(this).codec().typeOf(this);
+    public final int rdbType(Dialect dialect) {
+        return DataType.of(this).codec().typeOf(this, dialect);
+    }
+
+    @Override
+    public final @Nullable ModuleId moduleId() {
+        return DataType.of(this).codec().moduleId();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.rondo.server.datatype;
 
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
@@ -26,6 +27,11 @@ public interface ValueCodec<V> {
 
     /** Returns the type byte that precedes the output of {@link #write}. */
     int typeOf(V value);
+
+    /** As the other method. A codec overrides it if {@link #write} depends on {@link RdbWriter#dialect}. */
+    default int typeOf(V value, Dialect dialect) {
+        return typeOf(value);
+    }
 
     void write(V value, RdbWriter out);
 

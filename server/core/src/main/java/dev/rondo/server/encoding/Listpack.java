@@ -63,12 +63,36 @@ public final class Listpack implements Packable {
 
     /** The listpack that consists of these bytes; null if they are not a listpack. Takes ownership of the array. */
     public static @Nullable Listpack of(byte[] bytes) {
-        int count = checkedCount(bytes, 0, bytes.length);
-        return count < 0 ? null : new Listpack(bytes, HEADER_BYTES, bytes.length - TERMINATOR_BYTES, count);
+        int count = checkedCount(bytes, 0, bytes.length, false);
+        if (count >= 0) {
+            return new Listpack(bytes, HEADER_BYTES, bytes.length - TERMINATOR_BYTES, count);
+        }
+        count = checkedCount(bytes, 0, bytes.length, true);
+        return count < 0 ? null : of(convertBackLengths(bytes, count, false));
+    }
+
+    /** As {@link #toByteArray}, for Redis 8.8 and Valkey 9.1; see {@link ListpackElement#shortBackLengthBytes}. */
+    public byte[] withShortBackLengths() {
+        return convertBackLengths(toByteArray(), count, true);
+    }
+
+    /** Copies a valid listpack, and gives it the other form of back lengths. */
+    private static byte[] convertBackLengths(byte[] pack, int elements, boolean toShort) {
+        byte[] result = new byte[pack.length + (pack.length >> 14)]; // only elements of 16 KB or more can grow
+        int to = HEADER_BYTES;
+        for (int at = HEADER_BYTES; at < pack.length - TERMINATOR_BYTES; ) {
+            int data = (int) ListpackElement.dataLength(pack, at);
+            int shortBytes = ListpackElement.shortBackLengthBytes(data);
+            System.arraycopy(pack, at, result, to, data);
+            to = ListpackElement.writeBackLength(result, to, data, toShort ? shortBytes : backLengthBytes(data));
+            at += data + (toShort ? backLengthBytes(data) : shortBytes);
+        }
+        frame(result, 0, to + TERMINATOR_BYTES, elements);
+        return Arrays.copyOf(result, to + TERMINATOR_BYTES);
     }
 
     /** The number of elements of the listpack {@code bytes[from..to)}; negative if these bytes are not a listpack. */
-    private static int checkedCount(byte[] bytes, int from, int to) {
+    private static int checkedCount(byte[] bytes, int from, int to, boolean hasShortBackLengths) {
         int end = to - TERMINATOR_BYTES;
         if (end - from < HEADER_BYTES
                 || littleEndian(bytes, from, 4) != to - from
@@ -77,7 +101,7 @@ public final class Listpack implements Packable {
         }
         int count = 0;
         for (int at = from + HEADER_BYTES; at < end; count++) {
-            int length = checkedLength(bytes, at, end);
+            int length = checkedLength(bytes, at, end, hasShortBackLengths);
             if (length == ListpackElement.DAMAGED) {
                 return length;
             }

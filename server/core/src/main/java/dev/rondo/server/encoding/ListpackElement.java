@@ -35,6 +35,11 @@ public final class ListpackElement {
 
     /** The length of a whole element that must end at or before {@code end}; {@link #DAMAGED} if it is damaged. */
     static int checkedLength(byte[] bytes, int at, int end) {
+        return checkedLength(bytes, at, end, false);
+    }
+
+    /** @param isShort see {@link #shortBackLengthBytes} */
+    static int checkedLength(byte[] bytes, int at, int end, boolean isShort) {
         int first = bytes[at] & 0xff;
         int shortData = 1 + (first & 0x3f);
         if ((first & 0xc0) == STRING_6_BITS && shortData < end - at && bytes[at + shortData] == shortData) {
@@ -48,10 +53,10 @@ public final class ListpackElement {
             return DAMAGED;
         }
         long data = dataLength(bytes, at);
-        if (data <= 0 || data + backLengthBytes((int) data) > end - at) {
+        int back = isShort ? shortBackLengthBytes((int) data) : backLengthBytes((int) data);
+        if (data <= 0 || data + back > end - at) {
             return DAMAGED;
         }
-        int back = backLengthBytes((int) data);
         int afterwards = at + (int) data + back;
         return backLength(bytes, afterwards) == data ? (int) data + back : DAMAGED;
     }
@@ -114,7 +119,7 @@ public final class ListpackElement {
         return DAMAGED;
     }
 
-    /** How many bytes it takes to store the length {@code data} after an element. The bounds are Redis's. */
+    /** How many bytes it takes to store the length {@code data} after an element. The bounds are Redis 7's. */
     static int backLengthBytes(int data) {
         if (data <= 127) {
             return 1;
@@ -126,6 +131,11 @@ public final class ListpackElement {
             return 3;
         }
         return data < 268_435_455 ? 4 : 5;
+    }
+
+    /** The same since Redis 8.8 and Valkey 9.1. They take a byte less for 2^14 - 1, 2^21 - 1 and 2^28 - 1. */
+    static int shortBackLengthBytes(int data) {
+        return (Integer.SIZE - Integer.numberOfLeadingZeros(data) + 6) / 7;
     }
 
     /** Whether an element is stored as an integer. */
@@ -243,7 +253,10 @@ public final class ListpackElement {
     }
 
     private static int writeBackLength(byte[] bytes, int at, int data) {
-        int groups = backLengthBytes(data);
+        return writeBackLength(bytes, at, data, backLengthBytes(data));
+    }
+
+    static int writeBackLength(byte[] bytes, int at, int data, int groups) {
         if (groups == 1) { // most elements
             bytes[at + data] = (byte) data;
             return at + data + 1;

@@ -4,6 +4,7 @@ import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringBytes;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The payload of DUMP and RESTORE: the type and value in RDB encoding, two bytes for the RDB version, and eight bytes
@@ -22,6 +23,11 @@ public final class DumpPayload {
     /** As {@link #of}, for cases where time matters more than size. */
     public static byte[] uncompressed(Object value) {
         return of(value, RdbWriter.uncompressed());
+    }
+
+    /** As {@link #uncompressed(Object)}, for a server that can load the value. */
+    public static byte[] uncompressed(Object value, Dialect dialect) {
+        return of(value, new RdbWriter(dialect, false));
     }
 
     /**
@@ -47,7 +53,7 @@ public final class DumpPayload {
     }
 
     private static byte[] of(Object value, RdbWriter writer) {
-        int type = RdbWriter.typeOf(value);
+        int type = RdbWriter.typeOf(value, writer.dialect());
         writer.writeByte(type);
         writer.writeValue(value);
         return sealed(writer, RdbWriter.versionOf(type));
@@ -100,6 +106,21 @@ public final class DumpPayload {
         if (payload.length >= FOOTER_BYTES) {
             reader.version(versionOf(payload));
         }
-        return reader.readValue(reader.readByte(), types);
+        int type = reader.readByte();
+        if (type == RdbOpcode.KEY_METADATA && !reader.isOfValkey()) {
+            RdbFileReader.skipMetadata(reader, kind -> false);
+            type = reader.readByte();
+        }
+        return reader.readValue(type, types);
+    }
+
+    /** The module type of the value in a payload; null if it has another type, or is damaged. */
+    public static @Nullable ModuleId moduleOf(byte[] payload) {
+        RdbReader reader = new RdbReader(payload, 0, payload.length);
+        try {
+            return reader.readByte() == ModuleId.RDB_TYPE ? ModuleId.of(reader.readLength()) : null;
+        } catch (RdbFormatException e) {
+            return null;
+        }
     }
 }

@@ -45,8 +45,13 @@ public record ModuleId(String name, int version) {
         return bits << VERSION_BITS | version;
     }
 
+    /** Describes a value with this id to operators. */
+    public String kind() {
+        return "data of the module type '" + name + "'";
+    }
+
     /** The error for data with this id that no type can read. */
     public RdbFormatException unknown() {
-        return new RdbFormatException("data of the module type '" + name + "', which Rondo does not have");
+        return new RdbFormatException(kind() + ", which Rondo does not have");
     }
 }

@@ -4,6 +4,8 @@ import dev.rondo.server.resp.Ascii;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -29,6 +31,15 @@ public final class RdbFileReader {
         default void database(int number) throws RdbFormatException {}
 
         /**
+         * Whether to go on without some data of a module that Rondo does not have. By default the file is refused.
+         *
+         * @param kind describes the data to operators
+         */
+        default boolean skips(String kind) {
+            return false;
+        }
+
+        /**
          * A key.
          *
          * @param value a string or a collection, as {@link RdbWriter#writeValue} takes it
@@ -46,6 +57,9 @@ public final class RdbFileReader {
 
     /** The type of module values before the release of Redis 4.0. */
     private static final int EARLY_MODULE_VALUE = 6;
+
+    /** The search modules of Redis and Valkey. They store their indexes beside the keys, even if there are none. */
+    private static final Set<String> SEARCH_TYPES = Set.of("ft_index0", "scdtype00", "Vk-Search");
 
     private static final int METADATA_NAME_LENGTH = 4;
     private static final int METADATA_NAME_SHIFT = 8;
@@ -148,19 +162,34 @@ public final class RdbFileReader {
                 }
                 case RdbOpcode.EARLY_FUNCTION ->
                     throw new RdbFormatException("a function library in the format before Redis 7.0");
-                case RdbOpcode.KEY_METADATA -> skipMetadata();
-                case RdbOpcode.MODULE_AUX, EARLY_MODULE_VALUE -> throw ofModule(opcode);
+                case RdbOpcode.KEY_METADATA -> skipMetadata(in, visitor::skips);
+                case RdbOpcode.MODULE_AUX -> skipModuleAux();
                 default -> {
-                    byte[] key = in.readStringBytes();
-                    Object value = in.readAnyValue(opcode, types);
-                    if (value instanceof RdbValue collection && collection.isEmpty()) {
-                        emptyKeys++;
-                    } else {
-                        visitor.key(key, value, expireAtMs);
-                    }
+                    readKey(opcode, expireAtMs);
                     expireAtMs = -1;
                 }
             }
+        }
+    }
+
+    private void readKey(int type, long expireAtMs) throws RdbFormatException {
+        byte[] key = in.readStringBytes();
+        if (type == EARLY_MODULE_VALUE) { // only the module can find its end
+            throw ModuleId.of(in.readLength()).unknown();
+        }
+        if (type == ModuleId.RDB_TYPE) {
+            ModuleId module = ModuleId.of(in.peekLength());
+            if (!types.hasModuleType(module.name()) && visitor.skips(module.kind())) {
+                in.readLength();
+                ModuleReader.skipFields(in);
+                return;
+            }
+        }
+        Object value = in.readAnyValue(type, types);
+        if (value instanceof RdbValue collection && collection.isEmpty()) {
+            emptyKeys++;
+        } else {
+            visitor.key(key, value, expireAtMs);
         }
     }
 
@@ -204,28 +233,32 @@ public final class RdbFileReader {
         }
     }
 
-    /** The error for data of a module. */
-    private RdbFormatException ofModule(int opcode) throws RdbFormatException {
-        if (opcode != RdbOpcode.MODULE_AUX) {
-            in.readStringBytes(); // the key
+    /** Skips what a module stores beside the keys. */
+    private void skipModuleAux() throws RdbFormatException {
+        ModuleId module = ModuleId.of(in.readLength());
+        if (SEARCH_TYPES.contains(module.name())) {
+            LOG.warn("Rondo has no search, so it skips any indexes of the module type '{}'", module.name());
+        } else if (!types.hasModuleType(module.name()) && !visitor.skips(module.kind())) {
+            throw module.unknown();
         }
-        return ModuleId.of(in.readLength()).unknown();
+        ModuleReader.skipFields(in);
     }
 
     /**
-     * Skips what modules know about the next key, if they allow that. For each class of metadata, there is a number
-     * with its name and flags, and then a value.
+     * Skips what modules know about the next key, if they or the caller allow that. For each class of metadata, there
+     * is a number with its name and flags, and then a value.
      */
-    private void skipMetadata() throws RdbFormatException {
+    static void skipMetadata(RdbReader in, Predicate<String> skips) throws RdbFormatException {
         if (in.isOfValkey()) { // where the opcode is SLOT_IMPORT
             throw new RdbFormatException("slots that another node was still sending to this one;"
                     + " save the file again after the end of the migration");
         }
         for (int left = in.readCount(); left > 0; left--) {
-            long kind = in.readLittleEndian(Integer.BYTES);
-            if ((kind & METADATA_IS_OPTIONAL) == 0) {
-                String name = ModuleId.text(kind >>> METADATA_NAME_SHIFT, METADATA_NAME_LENGTH);
-                throw new RdbFormatException("metadata '" + name + "' of a module, which Rondo does not have");
+            long bits = in.readLittleEndian(Integer.BYTES);
+            String kind =
+                    "metadata '" + ModuleId.text(bits >>> METADATA_NAME_SHIFT, METADATA_NAME_LENGTH) + "' of a module";
+            if ((bits & METADATA_IS_OPTIONAL) == 0 && !skips.test(kind)) {
+                throw new RdbFormatException(kind + ", which Rondo does not have");
             }
             ModuleReader.skipFields(in);
         }

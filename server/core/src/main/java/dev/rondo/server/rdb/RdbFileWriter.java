@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.WritableByteChannel;
+import java.util.Locale;
 
 /**
  * Writes an RDB file: a header, facts about the file, function libraries, the keys of each database, and a checksum.
@@ -19,10 +20,8 @@ public final class RdbFileWriter {
     /** Bytes after which the file is forced to disk. Otherwise, the last sync holds up all other writes to the disk. */
     private static final long FORCED_BYTES = 32 << 20;
 
-    private static final String MAGIC = "REDIS";
-
     private final WritableByteChannel out;
-    private final RdbWriter buffer = new RdbWriter();
+    private final RdbWriter buffer;
     private final byte[] header;
     private final int headerVersion;
     private int version;
@@ -32,20 +31,29 @@ public final class RdbFileWriter {
 
     /** Begins a file, which must be empty. */
     public RdbFileWriter(FileChannel file) {
-        this(file, RdbWriter.VERSION);
+        this(file, RdbWriter.VERSION, Dialect.RONDO);
     }
 
-    /** Begins a stream. Its header can't be corrected later, so the version must cover all keys. */
-    public RdbFileWriter(WritableByteChannel out, int version) {
+    /**
+     * Begins a file or a stream. The header of a stream keeps this version, even if a key needs a newer one. Readers
+     * decide by the type of each value, so an older one then fails at that key.
+     */
+    public RdbFileWriter(WritableByteChannel out, int leastVersion, Dialect dialect) {
         this.out = out;
-        this.header = header(version);
-        this.headerVersion = version;
-        this.version = version;
+        this.buffer = new RdbWriter(dialect, true);
+        this.headerVersion = switch (dialect) {
+            case VALKEY_9 -> RdbReader.VALKEY_VERSION;
+            case REDIS_7_2 -> RdbWriter.VERSION;
+            default -> leastVersion;
+        };
+        this.header = header(headerVersion);
+        this.version = headerVersion;
         buffer.writeBytes(header, 0, header.length);
     }
 
     private static byte[] header(int version) {
-        return Ascii.bytes(MAGIC + String.format("%04d", version));
+        return Ascii.bytes(
+                String.format(Locale.ROOT, version == RdbReader.VALKEY_VERSION ? "VALKEY%03d" : "REDIS%04d", version));
     }
 
     /** Writes a fact about the file. Readers ignore names that they don't know. */
@@ -80,21 +88,9 @@ public final class RdbFileWriter {
         buffer.writeLength(expiring);
     }
 
-    /**
-     * Writes a key of the current database.
-     *
-     * @param expireAtMs Unix time in milliseconds, or a negative number for none
-     * @param payload the reply of DUMP, which contains the value in the encoding of the file
-     */
-    public void key(byte[] key, long expireAtMs, byte[] payload) throws IOException {
-        if (expireAtMs >= 0) {
-            buffer.writeByte(RdbOpcode.EXPIRY_MS);
-            buffer.writeLittleEndian(expireAtMs, Long.BYTES);
-        }
-        buffer.writeByte(payload[0]);
-        buffer.writeString(key);
-        buffer.writeBytes(payload, 1, payload.length - 1 - DumpPayload.FOOTER_BYTES);
-        version = Math.max(version, DumpPayload.versionOf(payload));
+    /** Writes a key of the current database; see {@link RdbWriter#writeKey}. */
+    public void key(byte[] key, long expireAtMs, Object value) throws IOException {
+        version = Math.max(version, buffer.writeKey(key, expireAtMs, value));
         if (buffer.size() >= BUFFER_BYTES) {
             flush();
         }
@@ -133,8 +129,8 @@ public final class RdbFileWriter {
     public long finish() throws IOException {
         buffer.writeByte(RdbOpcode.END);
         flush();
-        if (version != headerVersion) {
-            raiseVersion();
+        if (version != headerVersion && out instanceof FileChannel file) {
+            raiseVersion(file);
         }
         buffer.writeLittleEndian(checksum, Long.BYTES);
         flush();
@@ -149,11 +145,7 @@ public final class RdbFileWriter {
      * CRC without an initial value is linear. So the new checksum is the old one, combined with that of the changed
      * bits followed by zeros.
      */
-    private void raiseVersion() throws IOException {
-        if (!(out instanceof FileChannel file)) {
-            throw new IllegalStateException(
-                    "a key needs RDB version " + version + ", but the stream has " + headerVersion);
-        }
+    private void raiseVersion(FileChannel file) throws IOException {
         byte[] newHeader = header(version);
         ByteBuffer bytes = ByteBuffer.wrap(newHeader);
         while (bytes.hasRemaining()) {

@@ -30,6 +30,7 @@ public final class RdbWriter {
 
     private static final int LONGEST_INTEGER_CHARS = 11;
 
+    private final Dialect dialect;
     private byte[] buffer;
     private int size;
     private final @Nullable Lzf lzf; // null if nothing is compressed
@@ -41,10 +42,15 @@ public final class RdbWriter {
     }
 
     public RdbWriter(int initialBytes) {
-        this(initialBytes, new Lzf());
+        this(initialBytes, new Lzf(), Dialect.RONDO);
     }
 
-    private RdbWriter(int initialBytes, @Nullable Lzf lzf) {
+    public RdbWriter(Dialect dialect, boolean compresses) {
+        this(256, compresses ? new Lzf() : null, dialect);
+    }
+
+    private RdbWriter(int initialBytes, @Nullable Lzf lzf, Dialect dialect) {
+        this.dialect = dialect;
         this.buffer = new byte[initialBytes];
         this.lzf = lzf;
     }
@@ -54,7 +60,11 @@ public final class RdbWriter {
      * them.
      */
     public static RdbWriter uncompressed() {
-        return new RdbWriter(256, null);
+        return new RdbWriter(Dialect.RONDO, false);
+    }
+
+    public Dialect dialect() {
+        return dialect;
     }
 
     /** Returns the array with the written bytes: {@code array()[0..size())}. Valid until the next write. */
@@ -77,11 +87,18 @@ public final class RdbWriter {
 
     /** Returns the type byte that precedes the value. */
     public static int typeOf(Object value) {
-        return value instanceof RdbValue collection ? collection.rdbType() : RdbReader.TYPE_STRING;
+        return typeOf(value, Dialect.RONDO);
+    }
+
+    static int typeOf(Object value, Dialect dialect) {
+        return value instanceof RdbValue collection ? collection.rdbType(dialect) : RdbReader.TYPE_STRING;
     }
 
     /** Returns the RDB version that a reader must support for a value with this type byte. */
     public static int versionOf(int type) {
+        if (type >= RdbReader.VALKEY) {
+            return RdbReader.VALKEY_VERSION;
+        }
         if (type > RdbReader.LAST_TYPE_OF_REDIS_7) {
             return VERSION_WITH_ARRAYS;
         }
@@ -93,6 +110,7 @@ public final class RdbWriter {
      *
      * @param expireAtMs Unix time in milliseconds, or a negative number for none
      * @return the RDB version that a reader must support
+     * @throws UnloadableValueException if the dialect has no encoding for the value. Nothing is written then
      */
     public int writeKey(byte[] key, long expireAtMs, Object value) {
         int version = beginKey(key, expireAtMs, value);
@@ -114,8 +132,12 @@ public final class RdbWriter {
 
     /** As {@link #writeKey}, but writes only what precedes the value. */
     public int beginKey(byte[] key, long expireAtMs, Object value) {
+        String unloadable = dialect.unloadableKind(value);
+        if (unloadable != null) {
+            throw new UnloadableValueException(key, unloadable, dialect);
+        }
         writeExpiry(expireAtMs);
-        int type = typeOf(value);
+        int type = typeOf(value, dialect);
         writeByte(type);
         writeString(key);
         return versionOf(type);
@@ -145,6 +167,10 @@ public final class RdbWriter {
 
     /** Writes the bytes of a listpack as a string. */
     public void writeListpack(Listpack pack) {
+        if (dialect.hasShortBackLengths()) {
+            writeString(pack.withShortBackLengths());
+            return;
+        }
         if (lzf != null) {
             writeString(pack.toByteArray());
             return;

@@ -1,5 +1,6 @@
 package dev.rondo.server.encoding;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -201,5 +202,17 @@ class ListpackTest {
         assertEquals(pack.first(), pack.find(seven));
         assertEquals(2, pack.removeAll(seven, 10, false));
         assertEquals("0a0000000100" + letter + "ff", HexFormat.of().formatHex(pack.toByteArray()));
+    }
+
+    @Test
+    void bothFormsOfBackLengthsAreRead() {
+        for (int length : new int[] {16_377, 16_378, 16_379, 2_097_146}) {
+            Listpack pack =
+                    Listpack.ofElements(new byte[][] {new byte[length], {'7'}, new byte[length], new byte[200]});
+            byte[] ofRedis8 = pack.withShortBackLengths();
+            assertEquals(pack.sizeBytes() - (length % 2 == 0 ? 2 : 0), ofRedis8.length);
+            assertArrayEquals(
+                    pack.toByteArray(), requireNonNull(Listpack.of(ofRedis8)).toByteArray());
+        }
     }
 }

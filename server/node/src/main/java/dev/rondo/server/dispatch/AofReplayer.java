@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
@@ -72,6 +73,9 @@ public final class AofReplayer implements Storage.Replay {
             throw new LoadException("a command in database " + database + ", but the directive databases allows only "
                     + databases.count() + " databases");
         }
+        if (runForeign(arguments, nowMs)) {
+            return;
+        }
         Keyspace keyspace = databases.get(database);
         CommandSpec spec = commands.named(arguments);
         CommandSpec.Body replay = spec == null ? null : spec.aofReplay();
@@ -85,6 +89,30 @@ public final class AofReplayer implements Storage.Replay {
             replay.run(call);
         } catch (CommandException e) {
             throw new LoadException("the command " + spec.fullName() + ", which fails: " + e.getMessage());
+        }
+    }
+
+    /** Runs a command without keys that only other servers log. Returns false for any other command. */
+    private boolean runForeign(byte[][] command, long nowMs) {
+        if (Arguments.is(command[0], "trimslots")) { // RANGES count first last ...
+            for (int i = 3; i < command.length; i += 2) {
+                flushSlots(Arguments.toInt(command[i]), Arguments.toInt(command[i + 1]), nowMs);
+            }
+            return true;
+        }
+        if (Arguments.is(command[0], "cluster")) {
+            if (Arguments.is(command[1], "flushslot")) {
+                flushSlots(Arguments.toInt(command[2]), Arguments.toInt(command[2]), nowMs);
+                return true;
+            }
+            return Arguments.is(command[1], "setslot") || Arguments.is(command[1], "syncslots");
+        }
+        return Arguments.is(command[0], "script"); // Redis 5 and 6 log it, although scripts come as their effects
+    }
+
+    private void flushSlots(int first, int last, long nowMs) {
+        for (Keyspace keyspace : databases.existing()) {
+            keyspace.replayFlush(nowMs, slot -> slot.index() >= first && slot.index() <= last);
         }
     }
 

@@ -11,6 +11,8 @@ import dev.rondo.server.config.OutputLimits;
 import dev.rondo.server.dispatch.OutputPolicy;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.rdb.Dialect;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.util.ArrayList;
@@ -30,14 +32,22 @@ import org.slf4j.LoggerFactory;
  * Sends a snapshot and then all effects to each redis-server that is a replica of this server. There is no backlog:
  * every new connection gets a full sync. That also removes the writes of a deposed primary from the replica.
  *
+ * <p>All replicas get the same stream. One that can't run an effect is disconnected, and gets the result with its next
+ * full sync. That is encoded for the replica's {@link Dialect}.
+ *
  * <p>Thread-safe. The monitor orders the stream. It is taken under the locks of slots, and nothing waits under it.
  */
 public final class ReplicaFeed {
     private static final Logger log = LoggerFactory.getLogger(ReplicaFeed.class);
 
     private static final int PIECE_OVERHEAD_BYTES = 24;
+    /** A replica asks again at once after a full sync has failed. Each attempt would cost a snapshot. */
+    private static final long REFUSAL_NS = TimeUnit.SECONDS.toNanos(30);
+
     private static final byte[] PING = Ascii.bytes("PING");
     private static final byte[] FUNCTION = Ascii.bytes("FUNCTION");
+
+    private record Refusal(String reason, long atNs) {}
 
     private final Config config;
     private final Databases databases;
@@ -47,6 +57,7 @@ public final class ReplicaFeed {
     private final RateLimitedWarning drops = new RateLimitedWarning(log, "Redis replicas disconnected");
     private final Map<Connection, Replica> known = new ConcurrentHashMap<>(); // since their first REPLCONF
     private final List<Replica> attached = new CopyOnWriteArrayList<>(); // since the moment of their snapshot
+    private final Map<Dialect, Refusal> refusals = new ConcurrentHashMap<>();
     private long offset;
     private long pingedAtNs = System.nanoTime();
 
@@ -83,9 +94,11 @@ public final class ReplicaFeed {
         replicaOf(client).port = port;
     }
 
-    /** Notes that the replica can read a snapshot of unknown length. */
-    public synchronized void acceptsMarks(Client client) {
-        replicaOf(client).acceptsMarks = true;
+    /** Notes the option "capa" or "version" of REPLCONF. */
+    public synchronized void announces(Client client, String option, String value) {
+        Replica replica = replicaOf(client);
+        replica.acceptsMarks |= value.equalsIgnoreCase("eof"); // it can read a snapshot of unknown length
+        replica.dialect = ReplicaDialects.after(replica.dialect, option, value);
     }
 
     /** Answers PSYNC. */
@@ -97,6 +110,10 @@ public final class ReplicaFeed {
         }
         if (!replica.acceptsMarks || client.isReplica()) {
             throw new CommandException("ERR PSYNC must follow REPLCONF capa eof, once for each connection");
+        }
+        Refusal refusal = refusals.get(replica.dialect);
+        if (refusal != null && System.nanoTime() - refusal.atNs < REFUSAL_NS) {
+            throw new CommandException("NOMASTERLINK No full sync is possible: " + refusal.reason);
         }
         snapshots.sendSnapshot(call, replica);
         client.becomesReplica();
@@ -126,7 +143,19 @@ public final class ReplicaFeed {
         if (effects.isIncomplete() || effects.isLost()) {
             dropAll("a write was aborted");
         } else {
-            send(() -> encoder.encode(effects));
+            send(() -> {
+                dropUnable(effects);
+                return encoder.encode(effects);
+            });
+        }
+    }
+
+    private void dropUnable(Effects effects) throws RdbFormatException {
+        for (Replica replica : attached) {
+            String command = encoder.firstUnknown(effects, replica.dialect);
+            if (command != null) {
+                replica.drop(replica.dialect.label() + " can't run this " + command + ", and needs a full sync");
+            }
         }
     }
 
@@ -194,6 +223,7 @@ public final class ReplicaFeed {
     /** One connection. Guarded by the feed. */
     private final class Replica implements SnapshotSessions.FullSync {
         private final Connection connection;
+        private volatile Dialect dialect = Dialect.REDIS_7_4;
         private int port;
         private boolean acceptsMarks;
         private long syncTerm;
@@ -223,6 +253,19 @@ public final class ReplicaFeed {
         @Override
         public String header() {
             return "+FULLRESYNC " + replicationId() + " " + snapshotOffset + "\r\n";
+        }
+
+        @Override
+        public Dialect dialect() {
+            return dialect;
+        }
+
+        @Override
+        public void refuse(String reason) {
+            synchronized (ReplicaFeed.this) {
+                refusals.put(dialect, new Refusal(reason, System.nanoTime()));
+                drop(reason);
+            }
         }
 
         void send(byte[] piece) {

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ReplicaLink.class);
+    /** Valkey sends hashes with expiring fields only to replicas that announce version 9 or newer. */
+    private static final String VALKEY_VERSION = "9.1.0";
+
     private static final long ACK_PERIOD_MS = 1000;
     private static final int CONNECT_TIMEOUT_MS = 10_000;
     private static final long MAX_TRANSACTION_BYTES = Math.min(
@@ -62,7 +65,9 @@ public final class ReplicaLink implements AutoCloseable {
             ask(user.isEmpty() ? new String[] {"AUTH", password} : new String[] {"AUTH", user, password});
         }
         ask("REPLCONF", "listening-port", Integer.toString(ownPort));
-        ask("REPLCONF", "capa", "eof", "capa", "psync2");
+        ask("REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReplicaDialects.RONDO_CAPABILITY);
+        send("REPLCONF", "version", VALKEY_VERSION);
+        in.line(); // Redis answers with an error
     }
 
     private String ask(String... words) throws IOException {

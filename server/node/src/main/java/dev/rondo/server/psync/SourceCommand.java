@@ -49,4 +49,16 @@ public record SourceCommand(int database, byte[]... arguments) {
     public boolean isMessage() {
         return arguments.length == 3 && (name().equals("PUBLISH") || name().equals("SPUBLISH"));
     }
+
+    /** Whether the command only tells the replicas of a cluster who owns a slot, or gets it. */
+    boolean isSlotChange() {
+        return name().equals("CLUSTER") && (word(1).equals("SETSLOT") || word(1).equals("SYNCSLOTS"));
+    }
+
+    /** A copy with one other argument. */
+    public SourceCommand with(int index, byte[] argument) {
+        byte[][] copy = arguments.clone();
+        copy[index] = argument;
+        return new SourceCommand(database, copy);
+    }
 }

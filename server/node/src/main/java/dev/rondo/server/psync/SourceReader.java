@@ -105,7 +105,11 @@ final class SourceReader {
                 case "SELECT" -> database = (int) Math.min(number("", command.word(1)), Integer.MAX_VALUE);
                 case "REPLCONF" -> asksForAck = true;
                 case "PING", "SCRIPT" -> {} // Redis 5 and 6 send SCRIPT LOAD, although scripts come as their effects
-                default -> commands.add(command);
+                default -> {
+                    if (!command.isSlotChange()) {
+                        commands.add(command);
+                    }
+                }
             }
         } while (isInTransaction);
         return new Unit(commands, new StreamPosition(start.replicationId(), offset, database), asksForAck);

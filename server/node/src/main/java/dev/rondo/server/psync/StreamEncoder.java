@@ -2,12 +2,15 @@ package dev.rondo.server.psync;
 
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.List;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes effects as the replication stream of a Redis. Not thread-safe. */
 final class StreamEncoder {
@@ -16,8 +19,6 @@ final class StreamEncoder {
     private static final byte[] SELECT = Ascii.bytes("SELECT");
     private static final byte[][] MULTI = {Ascii.bytes("MULTI")};
     private static final byte[][] EXEC = {Ascii.bytes("EXEC")};
-    private static final List<String> NEWER_COMMANDS =
-            List.of("hpexpireat", "hpersist", "xnack", "xcfgset", "xidmprecord");
 
     private final DataTypes types;
     private final ReplyWriter out = new ReplyWriter();
@@ -41,7 +42,7 @@ final class StreamEncoder {
 
     /**
      * Encodes the effects as a transaction. Redis drops a whole transaction that has an unknown command, and the
-     * replica may be a Redis 7.0. So newer commands interrupt the transaction.
+     * replica may be a Redis 7.0, or lack a module. So newer commands interrupt the transaction.
      */
     byte[] encode(Effects effects) throws RdbFormatException {
         out.reset();
@@ -65,13 +66,35 @@ final class StreamEncoder {
     }
 
     private static boolean isNewer(byte[][] command) {
-        return NEWER_COMMANDS.stream().anyMatch(name -> Ascii.equalsIgnoreCase(command[0], name));
+        return !ReplicaDialects.canRun(Dialect.REDIS_7_2, new SourceCommand(0, command));
     }
 
-    /** A client may have restored the payload of a newer Redis than the replica. */
+    /** The name of the first effect that a server can't run as it is encoded here; null if there is none. */
+    @Nullable String firstUnknown(Effects effects, Dialect dialect) throws RdbFormatException {
+        for (int i = 0; i < effects.size(); i++) {
+            SourceCommand effect = new SourceCommand(effects.database(i), effects.command(i));
+            if (!ReplicaDialects.canRun(dialect, effect)
+                    || restoresCollection(effect.arguments()) && !canLoad(dialect, effect.argument(PAYLOAD))) {
+                return effect.name();
+            }
+        }
+        return null;
+    }
+
+    private boolean canLoad(Dialect dialect, byte[] payload) throws RdbFormatException {
+        Object value = DumpPayload.parse(payload, types);
+        return dialect.unloadableKind(value) == null
+                && Arrays.equals(DumpPayload.uncompressed(value), DumpPayload.uncompressed(value, dialect));
+    }
+
+    private static boolean restoresCollection(byte[][] command) {
+        return Ascii.equalsIgnoreCase(command[0], "restore") && command[PAYLOAD][0] != RdbReader.TYPE_STRING;
+    }
+
+    /** A client may have restored the payload of another server than the replica. */
     private byte[][] inOldestFormat(byte[][] command) throws RdbFormatException {
         if (!Ascii.equalsIgnoreCase(command[0], "restore")
-                || DumpPayload.versionOf(command[PAYLOAD]) <= RdbWriter.VERSION) {
+                || DumpPayload.versionOf(command[PAYLOAD]) <= RdbWriter.VERSION && !restoresCollection(command)) {
             return command;
         }
         byte[][] copy = command.clone();

@@ -2,6 +2,7 @@ package dev.rondo.server.rdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.Limits;
@@ -196,6 +197,31 @@ class RdbFileReaderTest {
         out.writeLength(5);
         out.writeString(Ascii.bytes("text"));
         out.writeLength(0);
+    }
+
+    private static byte[] withModuleAux(String module) {
+        return file("REDIS0012", out -> {
+            out.writeByte(RdbOpcode.MODULE_AUX);
+            ModuleWriter fields = new ModuleWriter(new ModuleId(module, 1), out);
+            fields.writeLong(2);
+            fields.end();
+            key(out, "a", 1L);
+        });
+    }
+
+    @Test
+    void searchIndexesAreSkippedButNotTheDataOfOtherModules() throws RdbFormatException {
+        assertEquals(List.of("a=1 until -1"), read(withModuleAux("ft_index0")));
+        assertTrue(refusal(withModuleAux("graphdata")).contains("'graphdata'"));
+    }
+
+    @Test
+    void aPayloadMayBeginWithOptionalMetadata() throws RdbFormatException {
+        RdbWriter out = new RdbWriter();
+        metadata(out, 1);
+        out.writeByte(RdbReader.TYPE_STRING);
+        out.writeValue(5L);
+        assertEquals(5L, DumpPayload.parse(DumpPayload.sealed(out, 14), BuiltIns.TYPES));
     }
 
     @Test

@@ -19,6 +19,7 @@ public final class WholeValue {
             case "list" -> List.of("LRANGE", key, "0", "-1");
             case "zset" -> List.of("ZRANGE", key, "0", "-1", "WITHSCORES");
             case "stream" -> List.of("XINFO", "STREAM", key, "FULL", "COUNT", "0");
+            case "array" -> List.of("ARSCAN", key, "0", "18446744073709551614");
             default -> throw new IllegalStateException("no way yet to read values of type " + type);
         };
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
 import java.io.IOException;
@@ -57,19 +58,31 @@ public final class AofConverter implements AutoCloseable {
         return manifests.get(0).substring(0, manifests.get(0).length() - MANIFEST.length());
     }
 
+    /** Whether the path is the folder of an AOF, or the single file of Redis before 7.0. */
+    static boolean isLog(Path path) {
+        return Files.isDirectory(path) || path.toString().endsWith(".aof");
+    }
+
     /**
      * Starts a server.
      *
-     * @param log a folder with a manifest, as {@code appenddirname} names it
+     * @param log see {@link #isLog}
      */
-    AofConverter(Path log) throws IOException {
-        String logName = logName(log);
+    AofConverter(Path log, Selection selection) throws IOException {
+        String logName = Files.isDirectory(log) ? logName(log) : "appendonly.aof";
+        if (log.toString().matches(".*\\.\\d+\\.(base|incr)\\.aof")) {
+            throw new IOException(log + " is only a part of a log; name its folder");
+        }
         this.folder = Files.createTempDirectory("rondo-import-"); // only this user can read it
         byte[] secret = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(secret);
         this.password = HexFormat.of().formatHex(secret);
         try {
-            copy(log, folder.resolve("log"));
+            if (Files.isDirectory(log)) {
+                copyFolder(log, folder.resolve("log"), selection);
+            } else {
+                copyFile(log, folder.resolve(logName), selection);
+            }
             try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
                 this.port = probe.getLocalPort();
             }
@@ -83,6 +96,7 @@ public final class AofConverter implements AutoCloseable {
                             "dir " + folder,
                             "requirepass " + password,
                             "save \"\"",
+                            "databases " + StoredKey.MAX_DATABASES,
                             "appendonly yes",
                             "appenddirname log",
                             "appendfilename " + logName));
@@ -106,12 +120,22 @@ public final class AofConverter implements AutoCloseable {
         return command;
     }
 
-    private static void copy(Path from, Path to) throws IOException {
+    private static void copyFolder(Path from, Path to, Selection selection) throws IOException {
         Files.createDirectory(to);
         try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(file.getFileName()));
+                copyFile(file, to.resolve(file.getFileName()), selection);
             }
+        }
+    }
+
+    private static void copyFile(Path from, Path to, Selection selection) throws IOException {
+        String name = from.getFileName().toString();
+        boolean hasData = (name.endsWith(".aof") || name.endsWith(".rdb")) && !name.startsWith(AofDirectory.TEMPORARY);
+        if (hasData && selection.skipsModules()) {
+            AofFilter.copy(from, to, selection);
+        } else {
+            Files.copy(from, to);
         }
     }
 

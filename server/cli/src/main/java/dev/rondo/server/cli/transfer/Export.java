@@ -8,9 +8,14 @@ import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.file.FileErrors;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.persistence.snapshot.SnapshotWriter;
-import dev.rondo.server.rdb.DumpPayload;
-import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.Dialect;
+import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.rdb.RdbValue;
+import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.rdb.UnloadableValueException;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.stream.StreamValue;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -21,9 +26,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.ParseResult;
 
@@ -51,7 +59,39 @@ public final class Export {
                 .description("the file to write; replaced if it exists")
                 .build());
         SOURCE.addTo(spec);
+        spec.addOption(OptionSpec.builder("--for")
+                .type(String.class)
+                .paramLabel("SERVER")
+                .description("the server that will load the file: " + dialects() + ". The default is rondo")
+                .build());
+        spec.addOption(OptionSpec.builder("--skip-unsupported")
+                .type(boolean.class)
+                .description("leave out the keys and libraries that this server can't load")
+                .build());
+        spec.addOption(OptionSpec.builder("--skip-modules")
+                .type(boolean.class)
+                .description("leave out JSON and filters, for a server that lacks their modules")
+                .build());
         return spec;
+    }
+
+    private static String dialects() {
+        return Stream.of(Dialect.values()).map(Dialect::label).collect(Collectors.joining(", "));
+    }
+
+    /** What the file may contain. */
+    private record Choice(Dialect dialect, boolean skipsUnsupported, boolean skipsModules) {
+        static Choice of(ParseResult options) throws IOException {
+            String label = options.matchedOptionValue("--for", Dialect.RONDO.label());
+            Dialect dialect = Stream.of(Dialect.values())
+                    .filter(each -> each.label().equals(label))
+                    .findAny()
+                    .orElseThrow(() -> new IOException("--for takes one of " + dialects()));
+            return new Choice(
+                    dialect,
+                    options.hasMatchedOption("--skip-unsupported"),
+                    options.hasMatchedOption("--skip-modules"));
+        }
     }
 
     /** Runs the export. Returns the exit code. */
@@ -60,7 +100,7 @@ public final class Export {
         try (ClusterLinks links = SOURCE.read(options).links()) {
             Path scratch = Files.createTempDirectory(path.toAbsolutePath().getParent(), path.getFileName() + ".");
             try {
-                export(links, scratch, path, out, err);
+                export(links, Choice.of(options), scratch, path, out, err);
             } finally {
                 delete(scratch);
             }
@@ -74,7 +114,8 @@ public final class Export {
     }
 
     /** Takes a backup, so that the nodes need not wait for one another, and merges its files. */
-    private static void export(ClusterLinks links, Path scratch, Path path, PrintStream out, PrintStream err)
+    private static void export(
+            ClusterLinks links, Choice choice, Path scratch, Path path, PrintStream out, PrintStream err)
             throws IOException, InterruptedException {
         long startNs = System.nanoTime();
         Path unfinished = Files.createTempFile(scratch, "merged", ".rdb"); // only its owner can read it
@@ -84,24 +125,26 @@ public final class Export {
             try (ProgressBar bar = new ProgressBar("Reading", err)) {
                 backup = new Backup(links, store, "parts", bar).take(Backup.PATIENCE);
             }
-            Merger merger = new Merger(new RdbFileWriter(file));
-            SnapshotWriter.writeFacts(merger.writer, backup.manifest().time().toEpochMilli());
+            RdbFileWriter writer = new RdbFileWriter(file, RdbWriter.VERSION, choice.dialect);
+            Merger merger = new Merger(writer, choice);
+            SnapshotWriter.writeFacts(writer, backup.manifest().time().toEpochMilli());
             try (ProgressBar bar = new ProgressBar("Merging", err)) {
                 backup.read(AllTypes.TYPES, merger, bar);
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
-            long bytes = merger.writer.finish();
+            long bytes = writer.finish();
             Files.move(unfinished, path, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
             Folders.forceParentOf(path);
             out.printf(
                     Locale.ROOT,
                     "%d keys and %d function libraries are in %s, which has %d bytes, after %.1f s.%n",
-                    backup.manifest().keys(),
+                    merger.keys,
                     merger.libraries,
                     path,
                     bytes,
                     (System.nanoTime() - startNs) / 1e9);
+            merger.print(out);
         }
     }
 
@@ -113,32 +156,58 @@ public final class Export {
         }
     }
 
-    private static final class Merger implements RdbFileReader.Visitor {
-        final RdbFileWriter writer;
-        int libraries;
+    private static final class Merger extends RdbCopier {
+        /** Only Valkey and Rondo know this name. Redis would not start with such a library. */
+        private static final String VALKEY_REGISTRATION = "server.register_function";
 
-        Merger(RdbFileWriter writer) {
-            this.writer = writer;
+        private final Choice choice;
+        private final Tally skipped = new Tally("Skipped");
+        private final Tally changed = new Tally("Changed");
+        private final Tally modules = new Tally("Needs a module");
+
+        Merger(RdbFileWriter writer, Choice choice) {
+            super(writer);
+            this.choice = choice;
         }
 
         @Override
         public void function(byte[] code) {
-            writer.function(code);
-            libraries++;
-        }
-
-        @Override
-        public void database(int number) {
-            writer.database(number, 0, 0);
+            boolean isForRedis = choice.dialect != Dialect.RONDO && choice.dialect != Dialect.VALKEY_9;
+            if (isForRedis && Ascii.string(code).contains(VALKEY_REGISTRATION)) {
+                String kind = "a library that calls " + VALKEY_REGISTRATION;
+                skipOrFail(kind, choice.dialect.label() + " can't load " + kind);
+            } else {
+                super.function(code);
+            }
         }
 
         @Override
         public void key(byte[] key, Object value, long expireAtMs) {
-            try {
-                writer.key(key, expireAtMs, DumpPayload.of(value));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+            ModuleId module = value instanceof RdbValue collection ? collection.moduleId() : null;
+            String unloadable = choice.dialect.unloadableKind(value);
+            if (module != null && choice.skipsModules) {
+                skipped.count(module.kind());
+            } else if (unloadable != null) {
+                skipOrFail(unloadable, UnloadableValueException.reason(key, unloadable, choice.dialect));
+            } else {
+                super.key(key, value, expireAtMs);
+                if (module != null && choice.dialect != Dialect.RONDO) {
+                    modules.count(module.kind());
+                } else if (!choice.dialect.hasRedis8() && value instanceof StreamValue stream && stream.needsRedis8()) {
+                    changed.count("a stream with idempotent producers or released entries");
+                }
             }
+        }
+
+        private void skipOrFail(String kind, String reason) {
+            if (!choice.skipsUnsupported) {
+                throw new UncheckedIOException(new IOException(reason + "; --skip-unsupported leaves it out"));
+            }
+            skipped.count(kind);
+        }
+
+        void print(PrintStream out) {
+            List.of(skipped, changed, modules).forEach(tally -> tally.print(out));
         }
     }
 }

@@ -12,6 +12,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
@@ -29,11 +30,11 @@ final class HeldExpiries {
     /** More than 200,000 years, and no number that anybody would choose for "never". */
     private static final long SHIFT_MS = 7_300_000_000_000_000L;
     /** Later expiries, after the year 2286, stay as they are. */
-    private static final long MAX_HELD_MS = 10_000_000_000_000L;
+    static final long MAX_HELD_MS = 10_000_000_000_000L;
 
     private static final int PAGE = 1000;
     private static final byte[] PXAT = Ascii.bytes("PXAT");
-    private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=\\d+,expires=[1-9]");
+    private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=\\d+,expires=(\\d)");
 
     private HeldExpiries() {}
 
@@ -114,8 +115,8 @@ final class HeldExpiries {
         return SourceCommand.of(command.database(), "SET", command.argument(1), value, PXAT, Ascii.decimal(hold(atMs)));
     }
 
-    /** Gives all keys of the target their true expiries. Scans again if slots have moved meanwhile. */
-    static void release(TargetWriter writer) throws IOException {
+    /** Gives all keys and fields of the target their true expiries. Scans again if slots have moved meanwhile. */
+    static void release(TargetWriter writer, HeldFieldExpiries fields) throws IOException {
         Map<String, HostAndPort> ranges;
         boolean isComplete;
         do {
@@ -123,28 +124,44 @@ final class HeldExpiries {
             ranges = target.primaries();
             isComplete = true;
             for (HostAndPort node : Set.copyOf(ranges.values())) {
-                isComplete &= releaseOnNode(target.at(node), writer);
+                isComplete &= releaseOnNode(target.at(node), writer, fields);
             }
             writer.flush();
         } while (!isComplete || !ranges.equals(writer.liveNode().primaries()));
     }
 
-    private static boolean releaseOnNode(Remote node, TargetWriter writer) throws IOException {
+    private static boolean releaseOnNode(Remote node, TargetWriter writer, HeldFieldExpiries fields)
+            throws IOException {
         try (Jedis client = new Jedis(node.connection())) {
             Matcher databases = DATABASE.matcher(client.info("keyspace"));
             while (databases.find()) {
                 int database = Integer.parseInt(databases.group(1));
                 client.select(database);
-                ScanResult<byte[]> page = new ScanResult<>(ScanParams.SCAN_POINTER_START_BINARY, List.of());
-                do {
-                    page = client.scan(page.getCursorAsBytes(), new ScanParams().count(PAGE));
-                    releaseKeys(client, database, page.getResult(), writer);
-                } while (!page.isCompleteIteration());
+                if (!databases.group(2).equals("0")) {
+                    scan(client, null, keys -> releaseKeys(client, database, keys, writer));
+                }
+                if (fields.isUsed()) {
+                    scan(client, Ascii.bytes("hash"), hashes -> fields.release(client, database, hashes));
+                }
             }
             return true;
         } catch (JedisRedirectionException e) {
             return false;
         }
+    }
+
+    private interface PageConsumer {
+        void accept(List<byte[]> keys) throws IOException;
+    }
+
+    private static void scan(Jedis client, byte @Nullable [] type, PageConsumer consumer) throws IOException {
+        ScanParams count = new ScanParams().count(PAGE);
+        ScanResult<byte[]> page = new ScanResult<>(ScanParams.SCAN_POINTER_START_BINARY, List.of());
+        do {
+            byte[] cursor = page.getCursorAsBytes();
+            page = type == null ? client.scan(cursor, count) : client.scan(cursor, count, type);
+            consumer.accept(page.getResult());
+        } while (!page.isCompleteIteration());
     }
 
     private static void releaseKeys(Jedis client, int database, List<byte[]> keys, TargetWriter writer)

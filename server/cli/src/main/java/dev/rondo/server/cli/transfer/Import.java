@@ -1,14 +1,11 @@
 package dev.rondo.server.cli.transfer;
 
-import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.cli.support.GracefulExit;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -46,12 +43,22 @@ public final class Import {
                 .paramLabel("FILE")
                 .arity("0..1")
                 .index("0")
-                .description("for example dump.rdb, as redis-cli --rdb or BGSAVE write it, or the folder appendonlydir")
+                .description("for example dump.rdb, the folder appendonlydir, or an older appendonly.aof")
                 .build());
         TARGET.addTo(spec);
         spec.addOption(OptionSpec.builder("--replace")
                 .type(boolean.class)
                 .description("with FILE: overwrite keys and libraries that are there already")
+                .build());
+        spec.addOption(OptionSpec.builder("--db")
+                .type(String[].class)
+                .splitRegex(",")
+                .paramLabel("SOURCE[:TARGET]")
+                .description("copy only these databases, and give them other numbers: 0,3:1")
+                .build());
+        spec.addOption(OptionSpec.builder("--skip-modules")
+                .type(boolean.class)
+                .description("leave out the data of modules that Rondo does not have, such as vector sets")
                 .build());
         SOURCE.addTo(spec);
         return spec.addOption(OptionSpec.builder("--follow")
@@ -76,15 +83,27 @@ public final class Import {
         String what = path == null ? options.matchedOptionValue("--from", "") : path.toString();
         try {
             Remote target = TARGET.read(options);
+            Selection selection = new Selection(
+                    DatabaseMap.parse(options.matchedOptionValue("--db", new String[0])),
+                    options.hasMatchedOption("--skip-modules"),
+                    commands);
             if (path == null) {
-                copyLive(SOURCE.read(options), target, options.hasMatchedOption("--follow"), commands, end, out);
-            } else if (Files.isDirectory(path)) {
-                try (AofConverter server = new AofConverter(path)) {
-                    copy(server.snapshot(), target, options.hasMatchedOption("--replace"), out);
+                copyLive(
+                        SOURCE.read(options),
+                        target,
+                        options.hasMatchedOption("--follow"),
+                        commands,
+                        selection,
+                        end,
+                        out);
+            } else if (AofConverter.isLog(path)) {
+                try (AofConverter server = new AofConverter(path, selection)) {
+                    copy(server.snapshot(), selection, target, options.hasMatchedOption("--replace"), out);
                 }
             } else {
-                copy(path, target, options.hasMatchedOption("--replace"), out);
+                copy(path, selection, target, options.hasMatchedOption("--replace"), out);
             }
+            selection.print(out);
             return end.with(0);
         } catch (RdbFormatException e) {
             err.println("rondo: " + what + " can't be imported: " + e.getMessage());
@@ -101,10 +120,16 @@ public final class Import {
     }
 
     private static void copyLive(
-            Remote from, Remote to, boolean follows, CommandTable commands, GracefulExit end, PrintStream out)
+            Remote from,
+            Remote to,
+            boolean follows,
+            CommandTable commands,
+            Selection selection,
+            GracefulExit end,
+            PrintStream out)
             throws IOException, InterruptedException {
         try (KeyCopier copier = new KeyCopier(to, true);
-                StreamImport stream = new StreamImport(from, to, copier, commands);
+                StreamImport stream = new StreamImport(from, to, copier, commands, selection);
                 LiveImport source = new LiveImport(from, copier, stream)) {
             AtomicBoolean isCopying = new AtomicBoolean(true);
             end.begin(() -> {
@@ -152,19 +177,13 @@ public final class Import {
         }
     }
 
-    private static void read(Path path, RdbFileReader.Visitor visitor) throws IOException, RdbFormatException {
-        try (InputStream file = Files.newInputStream(path)) {
-            RdbFileReader.read(file, Files.size(path), AllTypes.TYPES, visitor);
-        }
-    }
-
-    private static void copy(Path path, Remote target, boolean replaces, PrintStream out)
+    private static void copy(Path path, Selection selection, Remote target, boolean replaces, PrintStream out)
             throws IOException, RdbFormatException {
         Contents contents = new Contents();
-        read(path, contents);
+        selection.survey(path, contents);
         try (KeyCopier copier = new KeyCopier(target, replaces)) {
             contents.databases.forEach(copier::checkDatabase);
-            read(path, copier);
+            selection.read(path, copier);
             copier.finish();
             print(copier, out);
         }

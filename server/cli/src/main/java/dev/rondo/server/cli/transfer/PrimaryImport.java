@@ -1,6 +1,5 @@
 package dev.rondo.server.cli.transfer;
 
-import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.psync.ReplicaLink;
 import dev.rondo.server.psync.SourceCommand;
@@ -9,7 +8,6 @@ import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -151,9 +149,7 @@ final class PrimaryImport implements AutoCloseable {
             link.saveSnapshot(file);
             link.readThrough(spool::fillFrom);
             long bytes = Files.size(file);
-            try (InputStream content = Files.newInputStream(file)) {
-                RdbFileReader.read(content, bytes, AllTypes.TYPES, new Snapshot());
-            }
+            stream.selection().read(file, new Snapshot());
             target.finish();
             return bytes;
         } finally {
@@ -184,6 +180,7 @@ final class PrimaryImport implements AutoCloseable {
         public void key(byte[] key, Object value, long expireAtMs) {
             checkNotCancelled();
             stream.noteSender(shard, key);
+            stream.holdFields(value);
             target.key(key, value, HeldExpiries.hold(expireAtMs));
         }
     }
@@ -211,33 +208,43 @@ final class PrimaryImport implements AutoCloseable {
     /**
      * Looks for keys that the target does not have. Nobody may write to the source meanwhile.
      *
-     * @return the number of keys in the source
+     * @return the number of selected keys in the source
      */
     long findMissing(KeyCopier copy, Consumer<byte[]> found) {
         long keys = 0;
         Matcher existing = DATABASE.matcher(from(0).info("keyspace"));
         while (existing.find()) {
             int number = Integer.parseInt(existing.group(1));
+            DatabaseMap chosen = stream.selection().databases();
+            if (!chosen.includes(number)) {
+                continue;
+            }
             keys += Long.parseLong(existing.group(2));
-            copy.database(number);
+            copy.database(chosen.targetOf(number));
             try (UnifiedJedis owner = !isInCluster ? source.server(number) : source.cluster(number)) {
-                findMissing(from(number), owner, copy, found);
+                keys -= findMissing(from(number), owner, copy, found);
             }
         }
         return keys;
     }
 
-    private static void findMissing(RedisClient client, UnifiedJedis owner, KeyCopier copy, Consumer<byte[]> found) {
+    /** Returns the number of keys that were skipped on purpose. */
+    private long findMissing(RedisClient client, UnifiedJedis owner, KeyCopier copy, Consumer<byte[]> found) {
+        long skipped = 0;
         byte[] cursor = ScanParams.SCAN_POINTER_START_BINARY;
         do {
             ScanResult<byte[]> page = client.scan(cursor, new ScanParams().count(PAGE));
             for (byte[] key : copy.missing(page.getResult())) {
-                if (owner.exists(key)) { // it has not expired
+                String type = owner.type(key);
+                if (stream.selection().skipsType(type)) {
+                    skipped++;
+                } else if (!type.equals("none")) { // it has not expired
                     found.accept(key);
                 }
             }
             cursor = page.getCursorAsBytes();
         } while (!Ascii.string(cursor).equals(ScanParams.SCAN_POINTER_START));
+        return skipped;
     }
 
     @Override

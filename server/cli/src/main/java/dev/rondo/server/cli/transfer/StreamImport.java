@@ -1,9 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.psync.SourceCommand;
@@ -39,19 +36,35 @@ final class StreamImport implements AutoCloseable {
     private final Remote source;
     private final KeyCopier copier;
     private final CommandTable commands;
+    private final Selection selection;
     private final TargetWriter writer;
+    private final HeldFieldExpiries fields;
     private final CrossSlotCommands crossSlots;
     private final int[] senders = new int[KeySlot.SLOTS]; // the shard that has sent keys of each slot
     private final Set<MovedKey> movedKeys = new HashSet<>();
     private final Map<Integer, RedisClusterClient> sourceDatabases = new HashMap<>();
 
-    StreamImport(Remote source, Remote target, KeyCopier copier, CommandTable commands) {
+    StreamImport(Remote source, Remote target, KeyCopier copier, CommandTable commands, Selection selection) {
+        this.selection = selection;
         this.source = source;
         this.copier = copier;
         this.commands = commands;
         this.writer = new TargetWriter(target, commands);
         this.crossSlots = new CrossSlotCommands(writer);
+        this.fields = new HeldFieldExpiries(writer);
         Arrays.fill(senders, UNSEEN);
+        if (selection.skipsModules()) {
+            writer.allowMissingKeys();
+        }
+    }
+
+    Selection selection() {
+        return selection;
+    }
+
+    /** Must get each value of a snapshot before the target does. */
+    void holdFields(Object value) {
+        fields.holdValue(value);
     }
 
     /** Notes that a shard of the source has sent a key. Returns whether its slot has moved. */
@@ -68,8 +81,10 @@ final class StreamImport implements AutoCloseable {
                 if (shard == 0) { // all primaries have the same functions
                     changeFunctions(command);
                 }
-            } else if (!command.isMessage() && !isSlotChange(command)) {
-                write(shard, command);
+            } else if (!command.isMessage() && !isCleanUp(command)) {
+                for (SourceCommand kept : selection.withoutModules(command)) {
+                    write(shard, kept);
+                }
             }
         }
         if (movedKeys.size() >= MAX_MOVED_KEYS) {
@@ -78,23 +93,29 @@ final class StreamImport implements AutoCloseable {
         writer.flushIfFull();
     }
 
-    /** Whether the command only tells who owns a slot. Valkey sends it to its replicas. */
-    private static boolean isSlotChange(SourceCommand command) {
-        return command.name().equals("CLUSTER") && command.word(1).equals("SETSLOT");
+    /** Whether the command removes keys that another primary has got. Redis 8.4 and newer send it. */
+    private static boolean isCleanUp(SourceCommand command) {
+        return command.name().equals("TRIMSLOTS");
     }
 
-    private void write(int shard, SourceCommand command) throws UnfollowableException {
+    private void write(int shard, SourceCommand original) throws UnfollowableException {
+        SourceCommand mapped = selection.databases().map(original);
+        if (mapped == null) {
+            return;
+        }
+        SourceCommand command = HeldExpiries.hold(mapped, System.currentTimeMillis());
         byte[][] keys = commands.keysOf(command.arguments());
         if (keys.length == 0) { // FLUSHALL and SWAPDB would also hit the keys that the target had before
             throw UnfollowableException.of(command);
         }
         int slot = KeySlot.of(keys[0]);
         if (noteSender(shard, keys[0])) {
-            noteMoved(command, keys);
+            noteMoved(original.database(), keys);
+            noteMoved(DatabaseMap.destinationOf(original), keys);
         } else if (writer.isSharded() && Stream.of(keys).anyMatch(key -> KeySlot.of(key) != slot)) {
             crossSlots.run(command, keys);
         } else {
-            writeAsClient(HeldExpiries.hold(command, System.currentTimeMillis()));
+            writeAsClient(fields.hold(command));
         }
     }
 
@@ -125,14 +146,9 @@ final class StreamImport implements AutoCloseable {
         }
     }
 
-    private void noteMoved(SourceCommand command, byte[][] keys) {
-        CommandSpec spec = requireNonNull(commands.named(command.arguments()));
-        int other = spec.hasOtherDatabase() ? spec.otherDatabase(command.arguments()) : -1;
-        for (byte[] key : keys) {
-            movedKeys.add(new MovedKey(command.database(), Ascii.string(key)));
-            if (other >= 0) {
-                movedKeys.add(new MovedKey(other, Ascii.string(key)));
-            }
+    private void noteMoved(int database, byte[][] keys) {
+        if (selection.databases().includes(database)) {
+            Stream.of(keys).forEach(key -> movedKeys.add(new MovedKey(database, Ascii.string(key))));
         }
     }
 
@@ -143,10 +159,11 @@ final class StreamImport implements AutoCloseable {
             byte[] payload = owner.dump(key);
             long leftMs = owner.pttl(key); // if the key has changed in between, it comes again
             long atMs = leftMs < 0 ? -1 : HeldExpiries.hold(System.currentTimeMillis() + leftMs);
-            writer.add(
-                    payload == null || leftMs < -1
-                            ? SourceCommand.of(moved.database, "DEL", key)
-                            : SourceCommand.restore(moved.database, key, atMs, payload));
+            int database = selection.databases().targetOf(moved.database);
+            SourceCommand copy = payload == null || leftMs < -1
+                    ? SourceCommand.of(database, "DEL", key)
+                    : SourceCommand.restore(database, key, atMs, payload);
+            selection.withoutModules(fields.hold(copy)).forEach(writer::add);
             writer.flushIfFull();
         }
         movedKeys.clear();
@@ -168,7 +185,7 @@ final class StreamImport implements AutoCloseable {
     void cleanUp() throws IOException {
         writer.liveNode(); // fails at once if the target is gone
         writer.removeCounters();
-        HeldExpiries.release(writer);
+        HeldExpiries.release(writer, fields);
     }
 
     @Override

@@ -46,6 +46,10 @@ final class TargetWriter implements AutoCloseable {
     private static final Pattern REFUSAL = Pattern.compile(
             "(EXECABORT .*: )?(TRYAGAIN|CLUSTERDOWN|LOADING|NOREPLICAS) .*|NOQUORUM .*" + CommitMode.NOTHING_CHANGED);
 
+    /** The source passes these commands on although they fail there too, or although it has forgotten a message. */
+    private static final Pattern EXPECTED_ERROR =
+            Pattern.compile("ERR IID already exists.*|ERR non scaling filter is full");
+
     /** The commands of a batch for one slot. */
     private static final class Transaction {
         final List<SourceCommand> commands = new ArrayList<>();
@@ -67,6 +71,7 @@ final class TargetWriter implements AutoCloseable {
     private final Map<Integer, HostAndPort> owners = new HashMap<>(); // from MOVED
     private final Deque<HostAndPort> nodes = new ArrayDeque<>(); // the first one is asked for the other slots
     private final Map<Integer, Transaction> batch = new HashMap<>(); // by slot
+    private boolean mayLackKeys;
     private int batchCommands;
     private long batchBytes;
     private String lastRefusal = "";
@@ -92,6 +97,11 @@ final class TargetWriter implements AutoCloseable {
 
     boolean isSharded() {
         return isSharded;
+    }
+
+    /** Accepts that RENAME finds no key, because the import leaves some keys out. */
+    void allowMissingKeys() {
+        mayLackKeys = true;
     }
 
     private void noteNode(HostAndPort node) {
@@ -298,10 +308,7 @@ final class TargetWriter implements AutoCloseable {
     /** Removes the transaction from the batch if it has run. */
     private void settle(int slot, List<Object> replies, String runId) throws UnfollowableException {
         if (replies.get(replies.size() - 1) instanceof List<?> results) {
-            JedisDataException error = firstError(results);
-            if (error != null) {
-                throw new UnfollowableException("a command of the source fails on the target: " + error.getMessage());
-            }
+            checkResults(requestOf(slot), results);
             if (transactionOf(slot).isCounted) {
                 settleCounted(slot, results, runId);
             } else {
@@ -322,6 +329,28 @@ final class TargetWriter implements AutoCloseable {
             doubt(transactionOf(slot), null);
         } else if (!hasBegun || !REFUSAL.matcher(lastRefusal).matches()) {
             throw new UnfollowableException("the target answers: " + lastRefusal);
+        }
+    }
+
+    private void checkResults(List<SourceCommand> request, List<?> results) throws UnfollowableException {
+        int at = 0;
+        int selected = -1;
+        for (SourceCommand command : request) {
+            if (command.database() != selected) {
+                selected = command.database();
+                checkResult("SELECT", results.get(at++));
+            }
+            checkResult(command.name(), results.get(at++));
+        }
+    }
+
+    private void checkResult(String command, @Nullable Object result) throws UnfollowableException {
+        if (result instanceof JedisDataException error) {
+            String message = String.valueOf(error.getMessage());
+            boolean isOfSkippedKey = mayLackKeys && command.startsWith("RENAME") && message.equals("ERR no such key");
+            if (!isOfSkippedKey && !EXPECTED_ERROR.matcher(message).matches()) {
+                throw new UnfollowableException("the source's " + command + " fails on the target: " + message);
+            }
         }
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.cli.transfer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.rondo.server.RondoServer;
@@ -11,15 +12,18 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.hash.HashValue;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClient;
 
 class StreamImportTest {
@@ -38,7 +42,8 @@ class StreamImportTest {
                 RondoServer.builder().set("cluster-enabled", "no").start()) {
             Remote target = new Remote(new HostAndPort("127.0.0.1", server.port()), null, null, null);
             try (KeyCopier copier = new KeyCopier(target, true);
-                    StreamImport stream = new StreamImport(target, target, copier, COMMANDS);
+                    StreamImport stream = new StreamImport(
+                            target, target, copier, COMMANDS, new Selection(DatabaseMap.parse(), false, COMMANDS));
                     RedisClient client = target.server(0)) {
                 stream.apply(0, commands("SET renewed 41 PXAT 1", "SET over 1 EXAT 1", "SETEX relative 1000 v"));
                 stream.apply(0, commands("MSETEX 2 a 1 b 2 NX PXAT 1", "PERSIST b"));
@@ -55,6 +60,72 @@ class StreamImportTest {
                 assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("FLUSHALL")));
             }
         }
+    }
+
+    /** Applies a stream of database 0 to an empty server, and checks the result. */
+    private static void follow(Selection selection, List<SourceCommand> commands, Consumer<Jedis> check)
+            throws IOException, StartException {
+        try (RondoServer server =
+                        RondoServer.builder().set("cluster-enabled", "no").start();
+                KeyCopier copier = new KeyCopier(at(server.port()), true);
+                StreamImport stream =
+                        new StreamImport(at(server.port()), at(server.port()), copier, COMMANDS, selection);
+                Jedis client = new Jedis(at(server.port()).connection())) {
+            stream.apply(0, commands);
+            stream.flush();
+            stream.cleanUp();
+            check.accept(client);
+        }
+    }
+
+    @Test
+    void aFieldOutlivesItsExpiryAndKeepsTheConditionsOfValkey() throws IOException, StartException {
+        List<SourceCommand> stream = commands(
+                "HSETEX h FIELDS 2 renewed 41 over 1 PXAT 1",
+                "HINCRBY h renewed 1",
+                "HSET h never 1",
+                "HPEXPIREAT h 9000000000000 XX GT FIELDS 2 renewed never",
+                "HPEXPIREAT h 8000000000000 XX LT FIELDS 3 renewed never over",
+                "HSETEX h PXAT 9000000000000000 FIELDS 1 late 1");
+        follow(new Selection(DatabaseMap.parse(), false, COMMANDS), stream, client -> {
+            assertEquals("42", client.hget("h", "renewed"));
+            assertEquals(
+                    List.of(8_000_000_000_000L, -1L, -2L, HashValue.MAX_EXPIRY_MS),
+                    client.hpexpireTime("h", "renewed", "never", "over", "late"));
+        });
+    }
+
+    @Test
+    void aSkippedKeyStillReplacesOthers() throws IOException, StartException {
+        List<SourceCommand> stream = commands(
+                "MSET a 1 b 1 c 1",
+                "VADD v VALUES 1 1 x",
+                "TS.ADD t 1 1",
+                "COPY v a REPLACE",
+                "RENAME t b",
+                "RENAME c d");
+        follow(
+                new Selection(DatabaseMap.parse(), true, COMMANDS),
+                stream,
+                client -> assertEquals(Set.of("d"), client.keys("*")));
+    }
+
+    @Test
+    void commandsBetweenDatabasesAreMapped() throws IOException, StartException {
+        List<SourceCommand> stream =
+                commands("MSET a 1 b 1 c 1", "MOVE a 1", "MOVE b 2", "COPY c d DB 1", "COPY c e DB 2", "SWAPDB 2 3");
+        follow(new Selection(DatabaseMap.parse("0:5", "1:0"), false, COMMANDS), stream, client -> {
+            assertEquals(Set.of("a", "d"), client.keys("*"));
+            client.select(5);
+            assertEquals(Set.of("c"), client.keys("*"));
+            client.select(2);
+            assertEquals(0, client.dbSize());
+        });
+        assertNull(DatabaseMap.parse("1").map(commands("FLUSHDB").get(0)));
+        assertThrows(UnfollowableException.class, () -> DatabaseMap.parse("1")
+                .map(commands("MOVE a 1").get(0)));
+        assertThrows(IOException.class, () -> DatabaseMap.parse("0", "1:0"));
+        assertThrows(IOException.class, () -> DatabaseMap.parse("-1"));
     }
 
     private static Remote at(int port) {

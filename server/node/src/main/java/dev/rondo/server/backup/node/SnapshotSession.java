@@ -12,6 +12,8 @@ import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.persistence.snapshot.ServedSnapshot;
 import dev.rondo.server.persistence.snapshot.SnapshotMemoryException;
+import dev.rondo.server.rdb.Dialect;
+import dev.rondo.server.rdb.UnloadableValueException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -52,7 +54,7 @@ final class SnapshotSession implements SnapshotLink {
     private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(1);
     private final Thread thread = new Thread(this::run, "backup-snapshot");
     private Runnable ended = () -> {};
-    private volatile Runnable moment = () -> {};
+    private volatile SnapshotSessions.@Nullable FullSync fullSync;
 
     // Confined to the thread.
     private @Nullable Request unanswered;
@@ -77,9 +79,9 @@ final class SnapshotSession implements SnapshotLink {
         return this;
     }
 
-    /** Sets an action for the moment of a snapshot of all slots. */
-    void atMoment(Runnable action) {
-        moment = action;
+    /** Makes the snapshot of all slots a part of a full sync. */
+    void belongsTo(SnapshotSessions.FullSync sync) {
+        fullSync = sync;
     }
 
     CompletableFuture<byte[]> submit(SnapshotStep step, String argument) {
@@ -120,6 +122,9 @@ final class SnapshotSession implements SnapshotLink {
                     log.warn("A snapshot is given up: it is read too slowly for the changes of its keys");
                     fail(new UnavailableException(
                             "the snapshot was read too slowly, and its old values do not fit into memory", e));
+                } catch (UnloadableValueException e) {
+                    requireNonNull(fullSync).refuse(String.valueOf(e.getMessage()));
+                    fail(new IOException(e.getMessage(), e));
                 } catch (RuntimeException | Error e) {
                     fail(new IOException("the snapshot has failed: " + e, e));
                     Guard.tell(log, "A snapshot has failed", e);
@@ -198,12 +203,16 @@ final class SnapshotSession implements SnapshotLink {
 
     private byte[] take(String slots) throws IOException, InterruptedException {
         drop();
+        SnapshotSessions.FullSync sync = fullSync;
+        Dialect dialect = sync == null ? Dialect.RONDO : sync.dialect();
         ServedSnapshot taken = slots.isEmpty()
-                ? ServedSnapshot.takeAll(databases, owner.source, all -> {
+                ? ServedSnapshot.takeAll(databases, owner.source, dialect, all -> {
                     noteWrites();
-                    moment.run();
+                    if (sync != null) {
+                        sync.moment();
+                    }
                 })
-                : ServedSnapshot.take(databases, owner.source, SlotRanges.parse(slots), this::markMoment);
+                : ServedSnapshot.take(databases, owner.source, dialect, SlotRanges.parse(slots), this::markMoment);
         if (taken == null) {
             throw new UnavailableException("a script or transaction keeps a slot");
         }

@@ -18,6 +18,7 @@ import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.resp.Ascii;
 import java.util.BitSet;
 import java.util.List;
@@ -118,13 +119,18 @@ public final class SnapshotSessions {
 
         /** The line before the snapshot. */
         String header();
+
+        Dialect dialect();
+
+        /** Called if the snapshot has a key that the replica can't load. */
+        void refuse(String reason);
     }
 
     /** Answers PSYNC. The session ends with the snapshot, and the connection stays open. */
     public void sendSnapshot(Call call, FullSync sync) {
         Connection connection = Client.of(call).connection();
         SnapshotSession session = sessionOf(call);
-        session.atMoment(sync::moment);
+        session.belongsTo(sync);
         Runnable end = () -> {
             sessions.remove(connection, session);
             session.close();

@@ -128,17 +128,14 @@ public final class ReplicaOfCommands {
     }
 
     private void setOption(Call call, String name, byte[] value) {
-        switch (name.toLowerCase(Locale.ROOT)) {
+        String option = name.toLowerCase(Locale.ROOT);
+        switch (option) {
             case "rdb-only" -> {
                 if (Arguments.is(value, "1")) {
                     sessions.open(call);
                 }
             }
-            case "capa" -> {
-                if (Arguments.is(value, "eof")) {
-                    feed.acceptsMarks(Client.of(call));
-                }
-            }
+            case "capa", "version" -> feed.announces(Client.of(call), option, Ascii.string(value));
             case "listening-port" ->
                 feed.listensOn(Client.of(call), (int) Arguments.toLong(value, 0, MAX_PORT, "ERR Invalid port"));
             default -> throw new CommandException("ERR Unrecognized REPLCONF option: " + name); // replicas go on

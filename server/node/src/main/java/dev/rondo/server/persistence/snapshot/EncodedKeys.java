@@ -8,8 +8,10 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.rdb.UnloadableValueException;
 import dev.rondo.server.rdb.ValueParts;
 import java.io.IOException;
 import java.util.Objects;
@@ -29,8 +31,12 @@ final class EncodedKeys {
     /** A key before its first change. Later changes do not affect it. */
     interface Copy {
         /** Copies a key of a locked slot while a client waits. */
-        static Copy of(Slot slot, Entry entry) {
+        static Copy of(Slot slot, Entry entry, Dialect dialect) {
             Object value = entry.value();
+            String unloadable = dialect.unloadableKind(value);
+            if (unloadable != null) {
+                return new UnloadableCopy(entry.name(), unloadable, entry.version());
+            }
             if (value instanceof ChunkedString string && string.isLarge()) {
                 return new LargeStringCopy(entry, string);
             }
@@ -38,12 +44,12 @@ final class EncodedKeys {
                 return new StringCopy(entry.name(), entry.expireAtMs(), StringValue.copy(value), entry.version());
             }
             if (value instanceof Value collection && isLarge(collection)) {
-                FrozenMembers<?> members = FrozenMembers.of(entry.name(), entry.expireAtMs(), collection);
+                FrozenMembers<?> members = FrozenMembers.of(entry.name(), entry.expireAtMs(), collection, dialect);
                 return members == null // the copy of a list or stream shares its nodes
                         ? new CollectionCopy(entry, collection)
                         : new LargeCopy(slot, collection, members, entry.version());
             }
-            RdbWriter bytes = RdbWriter.uncompressed();
+            RdbWriter bytes = new RdbWriter(dialect, false);
             int rdbVersion = bytes.writeKey(entry.name(), entry.expireAtMs(), value);
             return new EncodedCopy(bytes.toByteArray(), rdbVersion, entry.version());
         }
@@ -66,6 +72,14 @@ final class EncodedKeys {
 
         /** Must be called once, when the copy is written or given up. */
         default void release() {}
+    }
+
+    /** Fails the snapshot in its own thread, so that the client's write succeeds. */
+    private record UnloadableCopy(byte[] key, String kind, long version) implements Copy {
+        @Override
+        public int writeTo(RdbWriter keys) {
+            throw new UnloadableValueException(key, kind, keys.dialect());
+        }
     }
 
     /** A string that nobody changes. It is encoded later, without the lock. */
@@ -143,8 +157,8 @@ final class EncodedKeys {
      * @param compresses whether to compress strings
      * @param hasVersions whether the file needs the versions of the keys
      */
-    EncodedKeys(boolean compresses, boolean hasVersions) {
-        keys = compresses ? new RdbWriter() : RdbWriter.uncompressed();
+    EncodedKeys(boolean compresses, boolean hasVersions, Dialect dialect) {
+        keys = new RdbWriter(dialect, compresses);
         versions = hasVersions ? RdbWriter.uncompressed() : null;
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -38,11 +39,13 @@ final class KeyspaceSnapshot {
             int number, long keys, long expiring, List<@Nullable SlotSnapshot> slots, Queue<EncodedKeys.Copy> copies) {}
 
     private final boolean hasVersions;
+    private final Dialect dialect;
     private final List<DatabaseSnapshot> databases = new ArrayList<>();
     private final AtomicLong keysWritten = new AtomicLong();
     private final SnapshotBudget.Account account;
 
-    private KeyspaceSnapshot(boolean hasVersions, MemoryUse memory) {
+    private KeyspaceSnapshot(boolean hasVersions, Dialect dialect, MemoryUse memory) {
+        this.dialect = dialect;
         this.hasVersions = hasVersions;
         this.account = memory.snapshotBudget().open(this::drop);
     }
@@ -54,13 +57,17 @@ final class KeyspaceSnapshot {
      * @param then runs at the same moment, with every slot locked; must not block
      */
     static KeyspaceSnapshot take(Databases databases, boolean hasVersions, Runnable then) {
-        return take(databases, hasVersions, Keyspace::slots, then);
+        return take(databases, hasVersions, Dialect.RONDO, Keyspace::slots, then);
     }
 
     /** As the other method, for the slots that {@code choice} returns for each locked keyspace. */
     static KeyspaceSnapshot take(
-            Databases databases, boolean hasVersions, Function<Keyspace, List<Slot>> choice, Runnable then) {
-        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions, databases.memory());
+            Databases databases,
+            boolean hasVersions,
+            Dialect dialect,
+            Function<Keyspace, List<Slot>> choice,
+            Runnable then) {
+        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions, dialect, databases.memory());
         databases.withAll(all -> {
             SlotLocks locks = new SlotLocks();
             all.forEach(locks::addAll);
@@ -80,7 +87,8 @@ final class KeyspaceSnapshot {
 
     /** Takes the snapshot of one or more locked slots of a keyspace, with the versions of the keys. */
     static KeyspaceSnapshot ofLocked(List<Slot> locked) {
-        KeyspaceSnapshot snapshot = new KeyspaceSnapshot(true, locked.get(0).memory());
+        KeyspaceSnapshot snapshot =
+                new KeyspaceSnapshot(true, Dialect.RONDO, locked.get(0).memory());
         snapshot.add(locked);
         return snapshot;
     }
@@ -100,7 +108,7 @@ final class KeyspaceSnapshot {
         Queue<EncodedKeys.Copy> copies = new ConcurrentLinkedQueue<>();
         for (Slot slot : all) {
             if (counts.keys(slot.index()) > 0) { // an empty slot had nothing, whatever it gets later
-                slots.add(new SlotSnapshot(slot, counts.prefix(), copies::add, account));
+                slots.add(new SlotSnapshot(slot, counts.prefix(), dialect, copies::add, account));
                 keys += counts.keys(slot.index());
                 expiring += counts.expiring(slot.index());
             }
@@ -131,7 +139,7 @@ final class KeyspaceSnapshot {
      * @param delayMicros time to wait after each key
      */
     void write(RdbFileWriter file, boolean compresses, int delayMicros) throws IOException {
-        Output output = new Output(file, new EncodedKeys(compresses, hasVersions));
+        Output output = new Output(file, new EncodedKeys(compresses, hasVersions, dialect));
         for (DatabaseSnapshot database : databases) {
             for (int i = 0; i < database.slots.size(); i++) {
                 SlotSnapshot slot = database.slots.get(i);

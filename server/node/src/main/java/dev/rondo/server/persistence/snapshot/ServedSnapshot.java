@@ -7,6 +7,7 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
@@ -36,6 +37,7 @@ public final class ServedSnapshot implements AutoCloseable {
     private static final long RETRY_MS = 1000;
 
     private final SnapshotSource source;
+    private final Dialect dialect;
     private final BitSet slots = new BitSet();
     private final KeyspaceSnapshot keys;
     private List<byte[]> libraries = List.of();
@@ -44,9 +46,11 @@ public final class ServedSnapshot implements AutoCloseable {
     private long atMs;
     private long changes;
 
-    private ServedSnapshot(Databases databases, SnapshotSource source, BitSet wanted, Consumer<BitSet> moment) {
+    private ServedSnapshot(
+            Databases databases, SnapshotSource source, Dialect dialect, BitSet wanted, Consumer<BitSet> moment) {
+        this.dialect = dialect;
         this.source = source;
-        this.keys = KeyspaceSnapshot.take(databases, false, keyspace -> choose(keyspace, wanted), () -> {
+        this.keys = KeyspaceSnapshot.take(databases, false, dialect, keyspace -> choose(keyspace, wanted), () -> {
             libraries = source.libraries();
             atMs = source.nowMs();
             changes = source.changes();
@@ -87,11 +91,11 @@ public final class ServedSnapshot implements AutoCloseable {
      * @return null if a slot is still busy then. Its script may go on to write to any of the other slots
      */
     public static @Nullable ServedSnapshot take(
-            Databases databases, SnapshotSource source, BitSet wanted, Consumer<BitSet> moment)
+            Databases databases, SnapshotSource source, Dialect dialect, BitSet wanted, Consumer<BitSet> moment)
             throws InterruptedException {
         if (source.history() == null) {
             ServedSnapshot[] taken = new ServedSnapshot[1];
-            source.betweenScripts(() -> taken[0] = new ServedSnapshot(databases, source, wanted, moment));
+            source.betweenScripts(() -> taken[0] = new ServedSnapshot(databases, source, dialect, wanted, moment));
             return taken[0];
         }
         long startNs = System.nanoTime();
@@ -104,7 +108,7 @@ public final class ServedSnapshot implements AutoCloseable {
                 boolean isLast = System.nanoTime() - startNs > MAX_PAUSE_NS
                         || busy.stream().anyMatch(ServedSnapshot::isOverdue);
                 if (busy.isEmpty()) {
-                    ServedSnapshot taken = new ServedSnapshot(databases, source, wanted, moment);
+                    ServedSnapshot taken = new ServedSnapshot(databases, source, dialect, wanted, moment);
                     if (!taken.lacksBusySlots) {
                         return taken;
                     }
@@ -129,16 +133,17 @@ public final class ServedSnapshot implements AutoCloseable {
     /** Takes all slots that this node serves, or fails. */
     public static ServedSnapshot takeAll(Databases databases, SnapshotSource source)
             throws IOException, InterruptedException {
-        return takeAll(databases, source, slots -> {});
+        return takeAll(databases, source, Dialect.RONDO, slots -> {});
     }
 
     /** As the other method. See {@link #take} for {@code moment}. */
-    public static ServedSnapshot takeAll(Databases databases, SnapshotSource source, Consumer<BitSet> moment)
+    public static ServedSnapshot takeAll(
+            Databases databases, SnapshotSource source, Dialect dialect, Consumer<BitSet> moment)
             throws IOException, InterruptedException {
         BitSet all = new BitSet();
         all.set(0, KeySlot.SLOTS);
         for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
-            ServedSnapshot taken = take(databases, source, all, moment);
+            ServedSnapshot taken = take(databases, source, dialect, all, moment);
             if (taken != null) {
                 return taken;
             }
@@ -159,7 +164,7 @@ public final class ServedSnapshot implements AutoCloseable {
 
     /** Writes the RDB file, once. Returns its size in bytes. */
     public long write(WritableByteChannel to, Config config) throws IOException {
-        RdbFileWriter file = new RdbFileWriter(to, rdbVersion);
+        RdbFileWriter file = new RdbFileWriter(to, rdbVersion, dialect);
         FileFormat.SNAPSHOT.writeLabel(file::aux);
         if (source.history() != null) {
             file.aux(OF_CLUSTER, "1");

@@ -11,6 +11,7 @@ import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.rdb.Dialect;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -44,6 +45,7 @@ final class SlotSnapshot implements CopyOnWriteView {
     /** A longer string is compressed without the lock, since 100 MB take about a second. */
     private static final int MAX_LOCKED_STRING_BYTES = 1 << 16;
 
+    private final Dialect dialect;
     private final int prefix;
     private final int keys;
     private final int epoch;
@@ -63,7 +65,9 @@ final class SlotSnapshot implements CopyOnWriteView {
      * @param prefix the {@link Entry#prefix} of the keys
      * @param copies receives keys before they change. Called under the slot's lock, so it must not block
      */
-    SlotSnapshot(Slot home, int prefix, Consumer<EncodedKeys.Copy> copies, SnapshotBudget.Account account) {
+    SlotSnapshot(
+            Slot home, int prefix, Dialect dialect, Consumer<EncodedKeys.Copy> copies, SnapshotBudget.Account account) {
+        this.dialect = dialect;
         this.account = account;
         this.copies = copies;
         this.prefix = prefix;
@@ -94,8 +98,8 @@ final class SlotSnapshot implements CopyOnWriteView {
             if (!has(entry)) {
                 Object value = entry.unpacked();
                 boolean isShared = value instanceof ChunkedString string ? string.isLarge() : isLarge(value);
-                CountedCopy copy =
-                        new CountedCopy(EncodedKeys.Copy.of(home, entry), isShared ? Footprint.of(entry) : 0, account);
+                CountedCopy copy = new CountedCopy(
+                        EncodedKeys.Copy.of(home, entry, dialect), isShared ? Footprint.of(entry) : 0, account);
                 copies.accept(copy);
                 if (isShared) {
                     shared = shared == null ? new HashMap<>() : shared;
@@ -226,7 +230,7 @@ final class SlotSnapshot implements CopyOnWriteView {
         }
         Object value = entry.value();
         if (isLarge(value)) {
-            copies.accept(EncodedKeys.Copy.of(home, entry));
+            copies.accept(EncodedKeys.Copy.of(home, entry, dialect));
             hasDeferred = true; // ends the part, so that the output writes this value before the next one
         } else {
             to.add(entry, value);

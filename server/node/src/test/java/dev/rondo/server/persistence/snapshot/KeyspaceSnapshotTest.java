@@ -13,6 +13,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.keyspace.StringEditing;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
@@ -88,7 +89,7 @@ class KeyspaceSnapshotTest {
                 }
             }
         };
-        RdbFileWriter file = new RdbFileWriter(Channels.newChannel(slowDisk), RdbWriter.VERSION);
+        RdbFileWriter file = new RdbFileWriter(Channels.newChannel(slowDisk), RdbWriter.VERSION, Dialect.RONDO);
         snapshot.write(file, false, 0);
         file.finish();
         budget.tick();

@@ -17,6 +17,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -319,7 +320,7 @@ class LargeCopyTest {
     private EncodedKeys.Copy copyOf(Value value) {
         locked(slots, () -> {
             Entry entry = slot.add(KEY, value);
-            new SlotSnapshot(slot, 0, copies::add, account).changing(entry);
+            new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account).changing(entry);
         });
         return copies.get(0);
     }
@@ -383,8 +384,10 @@ class LargeCopyTest {
         copyOf(value).release(); // loads classes
         copies.clear();
         SlotSnapshot[] snapshots = new SlotSnapshot[2];
-        locked(slots, () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, 0, copies::add, account)));
-        EncodedKeys encoded = new EncodedKeys(false, false);
+        locked(
+                slots,
+                () -> Arrays.setAll(snapshots, i -> new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account)));
+        EncodedKeys encoded = new EncodedKeys(false, false, Dialect.RONDO);
         long before = allocatedBytes();
         snapshots[0].write(encoded, () -> {});
         locked(List.of(slot), () -> slot.forEach(snapshots[1]::changing));

@@ -12,6 +12,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.keyspace.StringEditing;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
@@ -46,7 +47,7 @@ class SlotSnapshotTest {
     private final SnapshotBudget.Account account =
             slot.memory().snapshotBudget().open(() -> {});
     private final List<EncodedKeys.Copy> copies = new ArrayList<>();
-    private final EncodedKeys encoded = new EncodedKeys(false, false);
+    private final EncodedKeys encoded = new EncodedKeys(false, false, Dialect.RONDO);
 
     @BeforeEach
     void lock() {
@@ -79,7 +80,7 @@ class SlotSnapshotTest {
         add(0, 200_000, 1);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         List<Long> allocated = new ArrayList<>(List.of(threads.getCurrentThreadAllocatedBytes()));
-        new SlotSnapshot(slot, 0, copies::add, account)
+        new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account)
                 .write(encoded, () -> allocated.add(threads.getCurrentThreadAllocatedBytes()));
         long bytes = allocated.get(1) - allocated.get(0);
         assertTrue(bytes < 2_000_000, bytes + " bytes");
@@ -88,8 +89,8 @@ class SlotSnapshotTest {
     @Test
     void shortStringsAreWrittenWithoutACopy() throws IOException {
         add(0, KEYS, 1000);
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {}); // loads classes
-        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account).write(encoded, () -> {}); // loads classes
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         try (FileChannel channel =
                 FileChannel.open(folder.resolve("file"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -120,7 +121,7 @@ class SlotSnapshotTest {
     @Test
     void longStringsAreLeftToTheOutput() throws Exception {
         add(0, 3, 100_000);
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account).write(encoded, () -> {});
         assertEquals(0, encoded.size());
         assertEquals(List.of(0, 1, 2), writtenKeys());
     }
@@ -131,7 +132,7 @@ class SlotSnapshotTest {
         Entry entry = slot.add(key(0), new byte[length]);
         RdbWriter expected = RdbWriter.uncompressed();
         expected.writeKey(key(0), Entry.NO_EXPIRY, new byte[length]);
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {});
+        new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account).write(encoded, () -> {});
 
         StringEditing.prepare(slot, entry, length + 1);
         entry.string().set(5, 1);
@@ -150,7 +151,7 @@ class SlotSnapshotTest {
     void eachKeyIsWrittenOnceWhileTheTableGrowsAndShrinks() throws Exception {
         add(0, KEYS, 50);
         SplittableRandom random = new SplittableRandom(1);
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {
+        new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account).write(encoded, () -> {
             if (slot.size() > KEYS) {
                 remove(KEYS, slot.size());
             } else {
@@ -163,7 +164,7 @@ class SlotSnapshotTest {
     @Test
     void eachKeyIsWrittenOnceIfTheSlotIsEmptiedMidway() throws Exception {
         add(0, KEYS, 50);
-        new SlotSnapshot(slot, 0, copies::add, account).write(encoded, () -> {
+        new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account).write(encoded, () -> {
             remove(0, 100);
             add(KEYS, KEYS + 100, 1);
             slot.flush(1, true);
@@ -177,6 +178,7 @@ class SlotSnapshotTest {
         SlotSnapshot snapshot = new SlotSnapshot(
                 slot,
                 0,
+                Dialect.RONDO,
                 copy -> {
                     throw new OutOfMemoryError();
                 },
@@ -188,7 +190,7 @@ class SlotSnapshotTest {
     @Test
     void anEmptiedSlotCountsUntilItIsWrittenAndNewKeysCostNothing() throws IOException {
         add(0, 10, 1000);
-        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account);
         add(10, 20, 1);
         remove(10, 15);
         assertEquals(0, keptBytes());
@@ -202,7 +204,7 @@ class SlotSnapshotTest {
     @Test
     void theRecordsOfAnEmptiedSlotAreFreedWhenItsSnapshotIsDropped() {
         add(0, 10, 1);
-        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account);
         slot.clear();
         assertEquals(0, slot.memory().lazyFree().pendingKeys());
         snapshot.drop();
@@ -212,7 +214,7 @@ class SlotSnapshotTest {
     @Test
     void aLargeValueCountsOnlyWhenItsKeyHasLostIt() {
         Entry entry = slot.add(key(0), new byte[1 << 20]);
-        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, copies::add, account);
+        SlotSnapshot snapshot = new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account);
         slot.setExpiry(entry, Long.MAX_VALUE);
         assertEquals(0, keptBytes());
         slot.setValue(entry, 1L);

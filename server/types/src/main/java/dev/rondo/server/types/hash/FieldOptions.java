@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
 /** The arguments of HEXPIRE and its variants, HGETEX and HSETEX. Options can precede or follow the fields. */
 final class FieldOptions {
     private static final long MS_PER_SECOND = 1000;
-    /** Latest expiry of a field that Redis accepts: 46 bits of milliseconds. */
-    private static final long MAX_TIME_MS = (1L << 46) - 1;
 
     /** The options without an argument. In HSETEX, NX and XX concern the key, as in Valkey. */
     enum Option {
@@ -177,10 +175,10 @@ final class FieldOptions {
         }
         long unitMs = form.isInSeconds() ? MS_PER_SECOND : 1;
         long baseMs = form.isAbsolute() ? 0 : call.agreedNowMs();
-        boolean isTooLate = value > (MAX_TIME_MS - baseMs) / unitMs;
+        boolean isTooLate = value > (HashValue.MAX_EXPIRY_MS - baseMs) / unitMs;
         if (isTooLate && !call.mustObey()) { // Valkey accepts and propagates later times
             throw KeyExpiry.invalidTime(call);
         }
-        expireAtMs = isTooLate ? MAX_TIME_MS : baseMs + value * unitMs;
+        expireAtMs = isTooLate ? HashValue.MAX_EXPIRY_MS : baseMs + value * unitMs;
     }
 }

@@ -5,6 +5,7 @@ import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A hash with expiring fields has an encoding of Redis 7.4. It begins with the earliest expiry time. Each field has
  * the difference between its expiry time and the earliest one, plus 1; or 0 if it does not expire. The release
- * candidates of Redis 7.4 had no earliest time, and Valkey 9 has an encoding of its own. These are only read.
+ * candidates of Redis 7.4 had no earliest time. Valkey 9 has an encoding of its own, with a time after each field.
  */
 final class HashCodec implements ValueCodec<HashValue> {
     private static final int PAIRS = 4;
@@ -121,7 +122,7 @@ final class HashCodec implements ValueCodec<HashValue> {
             byte[] field = in.readStringBytes();
             byte[] value = in.readStringBytes();
             long atMs = in.readLittleEndian(Long.BYTES);
-            put(hash, field, value, atMs == NEVER ? 0 : atMs);
+            put(hash, field, value, atMs == NEVER ? 0 : Math.min(atMs, HashValue.MAX_EXPIRY_MS));
         }
         return hash;
     }
@@ -170,6 +171,12 @@ final class HashCodec implements ValueCodec<HashValue> {
     }
 
     @Override
+    public int typeOf(HashValue value, Dialect dialect) {
+        int type = typeOf(value);
+        return type == PAIRS_WITH_TIMES && dialect == Dialect.VALKEY_9 ? PAIRS_OF_VALKEY : type;
+    }
+
+    @Override
     public void write(HashValue value, RdbWriter out) {
         long earliestMs = value.earliestExpiryMs();
         boolean withTimes = earliestMs != Long.MAX_VALUE;
@@ -178,19 +185,27 @@ final class HashCodec implements ValueCodec<HashValue> {
             out.writeListpack(pack);
             return;
         }
-        if (withTimes) {
-            out.writeLittleEndian(earliestMs, Long.BYTES);
-        }
+        writeEarliest(earliestMs, out);
         out.writeLength(value.size());
         value.forEach((field, content) -> writeField(field, content, value.expiryOf(field), earliestMs, out));
     }
 
+    private static void writeEarliest(long earliestMs, RdbWriter out) {
+        if (earliestMs != Long.MAX_VALUE && out.dialect() != Dialect.VALKEY_9) {
+            out.writeLittleEndian(earliestMs, Long.BYTES);
+        }
+    }
+
     private static void writeField(byte[] name, byte[] value, long expireAtMs, long earliestMs, RdbWriter out) {
-        if (earliestMs != Long.MAX_VALUE) {
+        boolean withTimes = earliestMs != Long.MAX_VALUE;
+        if (withTimes && out.dialect() != Dialect.VALKEY_9) {
             out.writeLength(expireAtMs == HashValue.NO_EXPIRY ? 0 : expireAtMs - earliestMs + 1);
         }
         out.writeString(name);
         out.writeString(value);
+        if (withTimes && out.dialect() == Dialect.VALKEY_9) {
+            out.writeLittleEndian(expireAtMs == HashValue.NO_EXPIRY ? NEVER : expireAtMs, Long.BYTES);
+        }
     }
 
     /** A field with its value, and its expiry or {@link HashValue#NO_EXPIRY}. */
@@ -220,9 +235,7 @@ final class HashCodec implements ValueCodec<HashValue> {
 
             @Override
             protected void beginInFile(RdbWriter out) {
-                if (earliestMs != Long.MAX_VALUE) {
-                    out.writeLittleEndian(earliestMs, Long.BYTES);
-                }
+                writeEarliest(earliestMs, out);
             }
 
             @Override

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 public final class HashValue extends Value {
     /** The expiry of a field that has none. */
     public static final long NO_EXPIRY = -1;
+    /** The latest expiry of a field that Redis accepts. Valkey allows later ones. */
+    public static final long MAX_EXPIRY_MS = (1L << 46) - 1;
 
     /** Receives the fields and values of a hash. */
     @FunctionalInterface

@@ -4,6 +4,7 @@ import dev.rondo.server.datatype.ItemReader;
 import dev.rondo.server.datatype.ItemWriter;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
@@ -183,6 +184,11 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         return value.needsRedis8() ? WITH_RELEASED : WITH_COUNTERS;
     }
 
+    @Override
+    public int typeOf(StreamValue value, Dialect dialect) {
+        return dialect.hasRedis8() ? typeOf(value) : WITH_COUNTERS;
+    }
+
     /** Leaves out nodes that have only deleted entries. Redis 8.8 refuses them. */
     @Override
     public void write(StreamValue value, RdbWriter out) {
@@ -192,7 +198,7 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         for (int node : nodes) {
             writeNode(value, node, out);
         }
-        writeRest(value, out);
+        writeRest(!out.dialect().hasRedis8() && value.needsRedis8() ? value.forOlderServers() : value, out);
     }
 
     private static void writeNode(StreamValue value, int index, RdbWriter out) {

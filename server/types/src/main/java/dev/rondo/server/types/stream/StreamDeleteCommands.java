@@ -72,7 +72,7 @@ final class StreamDeleteCommands {
         for (StreamId id : ids) {
             call.reply().integer(deletion.delete(id));
         }
-        deletion.end();
+        deletion.end(entry);
     }
 
     /** As in Redis, a pending entry counts as deleted even if it was gone before. */
@@ -94,7 +94,7 @@ final class StreamDeleteCommands {
                 call.reply().integer(NOT_FOUND);
             }
         }
-        deletion.end();
+        deletion.end(entry);
     }
 
     private static void replyNotFound(Call call, int ids) {
@@ -137,7 +137,6 @@ final class StreamDeleteCommands {
     /** Makes and collects the changes of one command. */
     private static final class Deletion {
         private final Call call;
-        private final Entry entry;
         private final StreamValue stream;
         private final DeletePolicy policy;
         private final Map<StreamGroup, List<StreamId>> acknowledged = new LinkedHashMap<>();
@@ -145,7 +144,6 @@ final class StreamDeleteCommands {
 
         Deletion(Call call, Entry entry, DeletePolicy policy) {
             this.call = call;
-            this.entry = entry;
             this.stream = StreamCommands.valueOf(entry);
             this.policy = policy;
             call.slotOf(entry).changing(entry);
@@ -175,7 +173,7 @@ final class StreamDeleteCommands {
             return DELETED;
         }
 
-        void end() {
+        void end(Entry entry) {
             byte[] key = call.argument(1);
             acknowledged.forEach(
                     (group, ids) -> StreamEffects.acknowledge(key, group, ids).forEach(call::propagate));

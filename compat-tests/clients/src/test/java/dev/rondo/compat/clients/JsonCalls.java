@@ -71,7 +71,8 @@ final class JsonCalls {
         assertNull(client.jsonSet(key, list, "[]", JsonSetArgs.Builder.nx()));
         assertEquals(DOCUMENT, client.jsonGet(key).get(0).toString());
         assertEquals(List.of(JsonType.ARRAY), client.jsonType(key, list));
-        assertEquals(List.of(2.5), client.jsonNumincrby(key, JsonPath.of("$.n"), 1.5));
+        // For a JSONPath, Redis documents the text "[2.5]" in RESP2. Lettuce reads that as 0.
+        assertEquals(List.of(2.5), client.jsonNumincrby(key, JsonPath.of(".n"), 1.5));
         assertEquals(List.of(0L), client.jsonToggle(key, JsonPath.of("$.t")));
         assertEquals(List.of(2L), client.jsonStrappend(key, JsonPath.of("$.s"), "\"b\""));
         assertEquals(List.of(2L), client.jsonStrlen(key, JsonPath.of("$.s")));

@@ -68,7 +68,7 @@ final class JsonWriter {
             throw LuaError.placed("Cannot serialise, excessive nesting (" + depth + ")");
         }
         LuaTable metatable = table.metatable();
-        Object mark = metatable == null ? null : metatable.get(JsonSettings.ARRAY_MARK);
+        Object mark = metatable == null ? null : metatable.get(LuaString.of(JsonSettings.ARRAY_MARK));
         boolean isMarked = mark != null && !mark.equals(false);
         int length = isMarked ? table.length() : arrayLength(table);
         if (isMarked || length > 0) {

@@ -172,12 +172,13 @@ class AclCommandsTest {
         refused = (Err) alice.call("EVAL", "return redis.call('get', 'b')", "0");
         assertTrue(refused.text().startsWith("ERR ACL failure in script: No permissions to access a key"));
         String check = "return {redis.acl_check_cmd('get', 'a'), redis.acl_check_cmd('get', 'b'),"
-                + " redis.acl_check_cmd('get'), redis.acl_check_cmd('del', 'a')}";
+                + " redis.acl_check_cmd('del', 'a')}";
         List<?> allowed = (List<?>) alice.call("EVAL", check, "0");
         assertEquals(1L, allowed.get(0));
         assertNull(allowed.get(1));
-        assertEquals(1L, allowed.get(2));
-        assertNull(allowed.get(3));
+        assertNull(allowed.get(2));
+        refused = (Err) alice.call("EVAL", "return redis.acl_check_cmd('get')", "0");
+        assertTrue(refused.text().startsWith("ERR Wrong number of args for redis.acl_check_cmd()"));
         admin.call("HELLO", "3");
         checkEntry(((List<?>) admin.call("ACL", "LOG", "1")).get(0), 1, "key", "lua", "b", "alice");
     }

@@ -1,5 +1,7 @@
 package dev.rondo.compat.differential;
 
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.testkit.ServerPair;
@@ -32,7 +34,6 @@ class BlockingRepliesIT {
                 b~> BLPOP other list 0
                 d> SELECT 1
                 d> RPUSH list 1 2 3
-                d> SET other x
                 d> SWAPDB 0 1
                 d> SELECT 0
                 d> LRANGE list 0 -1
@@ -169,15 +170,6 @@ class BlockingRepliesIT {
                 d> LLEN k2
                 """,
                 """
-                a~> BLPOP k1 k2 0
-                d> MULTI
-                d> RPUSH k2 y
-                d> RPUSH k1 x
-                d> EXEC
-                d> LLEN k1
-                d> LLEN k2
-                """,
-                """
                 a> BLPOP list 0.01
                 a> BRPOP list 1e-3
                 a> BLMOVE list to LEFT RIGHT .01
@@ -295,6 +287,38 @@ class BlockingRepliesIT {
         List<List<String>> actual = script.playOn(SERVERS.rondo(), expected);
 
         assertEquals(joined(expected), joined(actual));
+    }
+
+    @Test
+    @Tag("redis8")
+    void aServedClientTakesFromTheFirstOfItsKeys() {
+        everyReplyIsThatOfRedis(
+                """
+                a~> BLPOP k1 k2 0
+                d> MULTI
+                d> RPUSH k2 y
+                d> RPUSH k1 x
+                d> EXEC
+                d> LLEN k1
+                d> LLEN k2
+                """);
+    }
+
+    /** As in Redis 7.0. Later versions end the wait with WRONGTYPE. */
+    @Test
+    void aServedClientPassesOverAKeyThatGotAnotherType() {
+        RespConnection other = SERVERS.candidate();
+        try (RespConnection waiting = SERVERS.rondo().connect()) {
+            String id = waiting.command("CLIENT", "ID").asText();
+            waiting.queue(List.of("BLPOP", "{t}word", "{t}list", "0"));
+            waiting.flush();
+            Awaitility.await().until(() -> Script.isBlocked(other, id));
+
+            other.command("SET", "{t}word", "x");
+            other.command("RPUSH", "{t}list", "1");
+
+            assertEquals(List.of("{t}list", "1"), waiting.read().asTexts());
+        }
     }
 
     private static String joined(List<List<String>> transcript) {

@@ -1,5 +1,6 @@
 package dev.rondo.compat.differential;
 
+import dev.rondo.compat.testkit.Reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +14,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Commands on strings give Redis's replies at the lengths where Rondo changes how it stores them. */
 class LargeStringsIT {
-    private static final int[] BORDERS = {0, 44, 500, 4080, 15_360, 16_320, 20_400, 65_520, 262_080, 327_600};
+    /** The border of embstr in Redis 8. With an older one, a length that is raw in both. */
+    private static final int EMBEDDED = Reference.REDIS.isInstalled() ? 39 : 46;
+
+    private static final int[] BORDERS = {0, EMBEDDED, 500, 4080, 15_360, 16_320, 20_400, 65_520, 262_080, 327_600};
     private static final int STEPS = Integer.getInteger("rondo.strings.steps", 600);
 
     @RegisterExtension

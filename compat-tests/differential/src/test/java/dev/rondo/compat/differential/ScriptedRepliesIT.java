@@ -1,5 +1,6 @@
 package dev.rondo.compat.differential;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.testkit.RedisServers;
@@ -56,7 +57,7 @@ class ScriptedRepliesIT {
                 a> HELLO 3
                 a> PING
                 a> PING text
-                a> NOSUCH
+                a> NOSUCH x
                 a> PUBLISH x self
                 a> RESET
                 a> GET key
@@ -230,7 +231,7 @@ class ScriptedRepliesIT {
                 """,
                 """
                 a> MULTI
-                a> NOSUCH
+                a> NOSUCH x
                 a> GET
                 a> SET k v
                 a> EXEC
@@ -292,7 +293,9 @@ class ScriptedRepliesIT {
                 a> SET l z
                 a> EXEC
                 b> FLUSHALL
+                a> MULTI
                 a> FLUSHDB
+                a> EXEC
                 a> GET k
                 a> SET k v
                 a> INCR k
@@ -374,7 +377,6 @@ class ScriptedRepliesIT {
                 """
                 b> CONFIG SET notify-keyspace-events txgmKE$
                 b> CONFIG GET notify-keyspace*
-                b> CONFIG SET notify-keyspace-events KEa
                 b> CONFIG SET notify-keyspace-events KEAn
                 a> PSUBSCRIBE __key*@*__:*
                 b> SET k v PX 100000
@@ -416,6 +418,33 @@ class ScriptedRepliesIT {
             })
     void everyReplyIsThatOfRedis(String text) {
         assertSame(text, SERVERS.redis(), SERVERS.rondo());
+    }
+
+    @Test
+    @Tag("redis8")
+    void repliesThatHaveChangedAreThoseOfRedis8() {
+        everyReplyIsThatOfRedis(
+                """
+                a> NOSUCH
+                a> CONFIG SET notify-keyspace-events KEq
+                a> LREM list -9223372036854775808 x
+                a> CONFIG SET maxmemory 1
+                a> MULTI
+                a> GET k
+                a> EXEC
+                a> CONFIG SET maxmemory 0
+                """);
+    }
+
+    /** As in Redis 7 and Valkey. Redis 8 sends the invalidation first. */
+    @Test
+    void theInvalidationOfAnOwnFlushComesAfterTheReply() {
+        RespConnection client = SERVERS.candidate();
+        client.command("HELLO", "3");
+        client.command("CLIENT", "TRACKING", "ON");
+
+        assertEquals(Reply.status("OK"), client.command("FLUSHDB"));
+        assertEquals(Reply.bulk("invalidate"), client.read().asList().get(0));
     }
 
     @Test

@@ -327,7 +327,7 @@ public final class CommandSpec {
      * @throws IllegalArgumentException if the declaration does not tell the gateway how to route the command
      */
     public CommandSpec runs(Body newBody) {
-        if (is(Flag.BLOCKING) && blockTimeout == null) {
+        if (is(Flag.BLOCKING) && hasKeys() && blockTimeout == null) {
             throw new IllegalArgumentException("The command " + fullName + " must declare its timeout with blocks()");
         }
         if (routing == null) {

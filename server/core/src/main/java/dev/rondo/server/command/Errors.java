@@ -49,7 +49,7 @@ public final class Errors {
 
     public static String unknownCommand(byte[][] arguments) {
         StringBuilder text = new StringBuilder("ERR unknown command '");
-        text.append(cut(arguments[0])).append("', with args beginning with: ");
+        text.append(cut(arguments[0])).append(arguments.length == 1 ? "'" : "', with args beginning with: ");
         int prefix = text.length();
         for (int i = 1; i < arguments.length && text.length() - prefix < MAX_ARGUMENT_CHARS; i++) {
             int room = MAX_ARGUMENT_CHARS - (text.length() - prefix);

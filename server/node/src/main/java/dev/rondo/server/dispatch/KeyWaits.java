@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import java.util.Arrays;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
@@ -248,7 +249,7 @@ final class KeyWaits {
                     break;
                 }
                 if (blocked.claim()) {
-                    take(blocked, slot, key, nowMs);
+                    takeFromFirstKey(blocked, slot, key, nowMs);
                     done.add(blocked);
                 }
             }
@@ -294,6 +295,24 @@ final class KeyWaits {
         }
         borrowed.add(other);
         return true;
+    }
+
+    /** A transaction may have filled several keys of the client. The order in its command is their priority. */
+    private void takeFromFirstKey(BlockedClient blocked, Slot slot, byte[] readyKey, long nowMs) {
+        for (byte[] name : blocked.keyWait().keys()) {
+            byte[] key = blocked.database().keyOf(name);
+            if (Arrays.equals(key, readyKey)) {
+                break;
+            }
+            Slot other = blocked.keyspace().slotOf(name);
+            if (other.isLockedByMe()
+                    && blocked.keyWait().taker().isReady(present(other, key, nowMs))
+                    && admission.mayTake(blocked.client(), blocked.spec(), other)) {
+                take(blocked, other, key, nowMs);
+                return;
+            }
+        }
+        take(blocked, slot, readyKey, nowMs);
     }
 
     /** Runs the rest of a claimed client's command as a separate command. */

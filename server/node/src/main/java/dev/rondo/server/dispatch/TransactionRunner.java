@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.resp.MemoryBudget;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Transaction;
 import dev.rondo.server.command.Arguments;
@@ -63,7 +65,9 @@ final class TransactionRunner {
             execution.reject(client, spec, reply, refusal);
             return;
         }
-        if (admission.admitGrowth(client, spec, true, reply) != Verdict.RUNS) { // queued commands take memory too
+        long queuedBytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
+        boolean grows = spec.is(Flag.DENYOOM) || queuedBytes > MemoryBudget.UNRESERVED_BYTES;
+        if (admission.admitGrowth(client, spec, grows, reply) != Verdict.RUNS) {
             return;
         }
         client.requested(spec, execution.nowMs());

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** The versions a node reports. */
 public final class Version {
     /** The version of Redis that Rondo is compatible with. Clients enable features by it. */
-    public static final String REDIS = "7.2.6";
+    public static final String REDIS = "8.8.0";
 
     private Version() {}
 

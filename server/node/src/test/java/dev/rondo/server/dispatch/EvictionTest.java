@@ -175,7 +175,10 @@ class EvictionTest {
         assertEquals(VALUE, client.call("GET", "k0"));
         assertEquals("1", client.call("DEL", "k0").toString());
         client.call("MULTI");
-        assertEquals(OOM, client.call("GET", "k0"));
+        client.call("DEL", "k0");
+        assertEquals(List.of(0L), client.call("EXEC"));
+        client.call("MULTI");
+        assertEquals(OOM, client.call("SET", "k0", "v"));
         assertEquals(new Err("EXECABORT Transaction discarded because of previous errors."), client.call("EXEC"));
     }
 

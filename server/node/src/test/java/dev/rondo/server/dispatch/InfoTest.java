@@ -89,7 +89,7 @@ class InfoTest {
         client.call("GET", "missing");
         Map<String, Map<String, String>> info = info("everything");
         Map<String, String> server = info.get("Server");
-        assertEquals("7.2.6", server.get("redis_version"));
+        assertEquals("8.8.0", server.get("redis_version"));
         assertEquals("standalone", server.get("redis_mode"));
         assertEquals(Long.toString(ProcessHandle.current().pid()), server.get("process_id"));
         assertEquals(Integer.toString(node.port()), server.get("tcp_port"));

@@ -128,7 +128,7 @@ class EvictionIT {
                 List.of("DEL", "k"),
                 List.of("LPUSH", "l", "1"),
                 List.of("MULTI"),
-                List.of("GET", "k"),
+                List.of("SET", "k", "v"),
                 List.of("EXEC"),
                 List.of("EVAL", write, "1", "k"),
                 List.of("EVAL", "#!lua\n" + write, "1", "k"),

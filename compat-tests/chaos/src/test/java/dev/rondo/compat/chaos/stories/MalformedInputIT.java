@@ -38,15 +38,14 @@ class MalformedInputIT {
             "SET a 'unbalanced\r\n",
             "SET a \"closed\"then\r\n",
             "x".repeat(70_000),
-            "*" + "1".repeat(70_000),
-            "*1\r\n$" + "1".repeat(70_000));
+            "*" + "1".repeat(70_000));
 
     /** Each is odd but allowed. */
     private static final List<String> ALLOWED = List.of(
             "*0\r\nPING\r\n",
             "*-1\r\nPING\r\n",
             "*-5\r\n*1\r\n$4\r\nPING\r\n",
-            "*1\r\n$0\r\n\r\n",
+            "*2\r\n$0\r\n\r\n$0\r\n\r\n",
             "*1\r\n$4\r\nPINGxxPING\r\n");
 
     @RegisterExtension
@@ -66,6 +65,14 @@ class MalformedInputIT {
             assertEquals("closed", expected.get(expected.size() - 1), "the model closes after " + shown(frame));
             assertEquals(expected, answersUntilClosed(SERVERS.rondo(), frame), shown(frame));
         }
+    }
+
+    /** These are the words of Redis 7 and Valkey. Redis 8.8 goes on waiting. */
+    @Test
+    void anEndlessLengthIsRefused() {
+        assertEquals(
+                List.of(Reply.error("ERR Protocol error: too big bulk count string").toString(), "closed"),
+                answersUntilClosed(SERVERS.rondo(), "*1\r\n$" + "1".repeat(70_000)));
     }
 
     @Test

@@ -101,21 +101,21 @@ public final class ClusterCommands {
                         .tips("nondeterministic_output"),
                 sub("shards", 2, call -> topology(call).shards(call.reply()), Flag.LOADING)
                         .tips("nondeterministic_output"),
-                sub("nodes", 2, call -> topology(call).nodes(call.reply())).tips("nondeterministic_output"),
+                sub("nodes", 2, call -> topology(call).nodes(call.reply()), Flag.LOADING).tips("nondeterministic_output"),
                 sub("slot-stats", -4, statistics::reply, Flag.LOADING)
                         .tips("nondeterministic_output", "request_policy:all_shards"),
-                sub("info", 2, this::info).tips("nondeterministic_output"),
-                sub("myid", 2, this::myId),
+                sub("info", 2, this::info, Flag.LOADING).tips("nondeterministic_output"),
+                sub("myid", 2, this::myId, Flag.LOADING),
                 sub("myshardid", 2, call -> call.reply()
-                                .bulk(topology(call).myShard().hex()))
+                                .bulk(topology(call).myShard().hex()), Flag.LOADING)
                         .tips("nondeterministic_output"),
-                sub("keyslot", 3, call -> call.reply().integer(KeySlot.of(call.argument(2)))),
+                sub("keyslot", 3, call -> call.reply().integer(KeySlot.of(call.argument(2))), Flag.LOADING),
                 sub("countkeysinslot", 3, this::countKeysInSlot),
                 sub("getkeysinslot", 4, this::getKeysInSlot).tips("nondeterministic_output"),
-                sub("links", 2, this::links).tips("nondeterministic_output"),
-                sub("replicas", 3, this::replicas, Flag.ADMIN).tips("nondeterministic_output"),
-                sub("slaves", 3, this::replicas, Flag.ADMIN).tips("nondeterministic_output"),
-                sub("count-failure-reports", 3, this::countFailureReports, Flag.ADMIN)
+                sub("links", 2, this::links, Flag.LOADING).tips("nondeterministic_output"),
+                sub("replicas", 3, this::replicas, Flag.ADMIN, Flag.LOADING).tips("nondeterministic_output"),
+                sub("slaves", 3, this::replicas, Flag.ADMIN, Flag.LOADING).tips("nondeterministic_output"),
+                sub("count-failure-reports", 3, this::countFailureReports, Flag.ADMIN, Flag.LOADING)
                         .tips("nondeterministic_output"),
                 sub("help", 2, ClusterCommands::help, Flag.LOADING));
     }

@@ -41,7 +41,7 @@ class ServerCommandsTest {
     @Test
     void lolwutEndsWithTheVersion() {
         String picture = (String) client.call("LOLWUT", "VERSION", "5");
-        assertTrue(picture.strip().endsWith("(Redis ver. 7.2.6)"), picture);
+        assertTrue(picture.strip().endsWith("(Redis ver. 8.8.0)"), picture);
         assertTrue(picture.contains("#"), "the fifth node's share");
         assertEquals(new Err("ERR value is not an integer or out of range"), client.call("LOLWUT", "VERSION", "x"));
     }

@@ -45,7 +45,7 @@ class ConnectionCommandsTest {
     @Test
     void helloWithoutVersionKeepsTheProtocol() {
         List<?> fields = assertInstanceOf(List.class, client.call("HELLO"));
-        assertEquals(List.of("server", "redis", "version", "7.2.6", "proto", 2L), fields.subList(0, 6));
+        assertEquals(List.of("server", "redis", "version", "8.8.0", "proto", 2L), fields.subList(0, 6));
         assertEquals(
                 List.of("mode", "standalone", "role", "master", "modules", client.call("MODULE", "LIST")),
                 fields.subList(8, 14));

@@ -3,6 +3,7 @@ package dev.rondo.compat.differential;
 import dev.rondo.compat.testkit.resp.Escaped;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -26,6 +27,28 @@ public record Command(List<String> args, ReplyRule rule) {
      */
     boolean mayLogIn() {
         return name().equals("AUTH") || name().equals("HELLO");
+    }
+
+    /** Whether an argument matches a regular expression, in any case. */
+    boolean has(String expression) {
+        return args.stream()
+                .skip(1)
+                .anyMatch(Pattern.compile("(?is)" + expression).asMatchPredicate());
+    }
+
+    /** Whether EXAT or PXAT has one of the past times that {@link Args} draws. */
+    boolean hasPastTime() {
+        return has("[EP]XAT") && has("1|160{8,11}");
+    }
+
+    /** Whether a transaction is open after this command. A refused EXEC ends one too. */
+    boolean leavesTransactionOpen(boolean wasOpen) {
+        return switch (name()) {
+            case "MULTI" -> wasOpen || args.size() == 1;
+            case "DISCARD", "RESET" -> wasOpen && args.size() > 1;
+            case "EXEC" -> false;
+            default -> wasOpen;
+        };
     }
 
     Command withArgs(List<String> other) {

@@ -3,19 +3,17 @@ package dev.rondo.compat.differential;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The intended differences between redis-server and Rondo, each with its reason. The installed redis-server may be
- * older than 7.2, which Rondo follows. Every entry must be as narrow as possible, because replies that match an entry
- * are not compared any further.
+ * The intended differences between a model and Rondo, each with its reason. Those in this class apply to every model.
+ * Every entry must be as narrow as possible, because replies that match an entry are not compared any further.
  */
 public final class Differences {
-    private static final Pattern DISTANCE = Pattern.compile("\\d+\\.\\d{4}");
-
     private final List<Known> known;
+    private final List<Avoided> avoided;
     private final boolean isRaft;
 
     /** An intended difference: when it applies, and why it is right. */
@@ -27,18 +25,18 @@ public final class Differences {
         boolean to(Command command, Reply model, Reply candidate);
     }
 
-    Differences(List<Known> known) {
-        this(known, false);
-    }
+    /** A command that is not sent, because it would leave other data in the model than in Rondo. */
+    record Avoided(String reason, Predicate<Command> when) {}
 
-    private Differences(List<Known> known, boolean isRaft) {
-        this.known = List.copyOf(known);
+    private Differences(List<Known> known, List<Avoided> avoided, boolean isRaft) {
+        this.known = known;
+        this.avoided = avoided;
         this.isRaft = isRaft;
     }
 
     /** These differences, and those of commit mode raft. */
     Differences inModeRaft() {
-        return new Differences(known, true);
+        return new Differences(known, avoided, true);
     }
 
     /** Whether the mismatch is one of OBJECT, after WATCH and EXEC in mode raft. Values may have travelled whole. */
@@ -54,18 +52,24 @@ public final class Differences {
 
     /** Accepts no differences. For comparing redis-server with itself. */
     public static Differences none() {
-        return new Differences(List.of());
+        return new Differences(List.of(), List.of(), false);
     }
 
-    /** The intended differences between redis-server 7.0 and Rondo. */
+    /** The intended differences from the installed Redis. */
     public static Differences ofRondo() {
-        return new Differences(
-                Stream.concat(ALWAYS.stream(), BEFORE_7_2.stream()).toList());
+        return of(Model.installed());
     }
 
-    /** The intended differences between this version of redis-server, such as "7.2.4", and Rondo. */
-    public static Differences ofRondo(String version) {
-        return version.startsWith("7.0.") ? ofRondo() : new Differences(ALWAYS);
+    public static Differences of(Model model) {
+        return switch (model) {
+            case OLDER_REDIS -> with(OlderRedisDifferences.KNOWN, OlderRedisDifferences.AVOIDED);
+            case REDIS -> with(OF_REDIS_8, List.of());
+            case VALKEY -> with(ValkeyDifferences.KNOWN, ValkeyDifferences.AVOIDED);
+        };
+    }
+
+    private static Differences with(List<Known> known, List<Avoided> avoided) {
+        return new Differences(Stream.concat(ALWAYS.stream(), known.stream()).toList(), avoided, false);
     }
 
     private static final Known SHARED_INTEGERS = new Known(
@@ -75,134 +79,12 @@ public final class Differences {
                     && model.type() == Reply.Type.INTEGER
                     && candidate.type() == Reply.Type.INTEGER);
 
-    private static final Known SMALL_LISTS = new Known(
-            "a list of one listpack is called so since Redis 7.2, and quicklist before",
-            (command, model, candidate) -> isSubcommand(command, "OBJECT", "ENCODING")
-                    && model.equals(Reply.bulk("quicklist"))
-                    && candidate.equals(Reply.bulk("listpack")));
-
-    private static final Known HELP = new Known(
-            "the last line of a help text has other words since Redis 7.2",
-            (command, model, candidate) -> isSubcommand(command, "OBJECT", "HELP")
-                    && model.items() != null
-                    && candidate.items() != null
-                    && model.asList()
-                            .subList(0, model.asList().size() - 1)
-                            .equals(candidate
-                                    .asList()
-                                    .subList(0, candidate.asList().size() - 1)));
-
-    private static final Known LONG_TIMEOUTS = new Known(
-            "a timeout beyond the range of milliseconds is called so since Redis 7.2; before, it overflowed",
-            (command, model, candidate) -> model.equals(Reply.error("ERR timeout is negative"))
-                    && candidate.equals(Reply.error("ERR timeout is out of range")));
-
-    private static final Known MIN_RANK = new Known(
-            "the least of all ranks, which has no opposite, is refused since Redis 7.2",
-            (command, model, candidate) -> command.name().equals("LPOS")
-                    && command.args().contains(Long.toString(Long.MIN_VALUE))
-                    && candidate.isError());
-
-    /**
-     * Hashes have the same encodings, so this matches them too. The keyspace comparison finds a hash with a wrong
-     * encoding.
-     */
-    private static final Known SMALL_SETS = new Known(
-            "small sets of anything but integers are listpacks since Redis 7.2",
-            (command, model, candidate) -> isSubcommand(command, "OBJECT", "ENCODING")
-                    && model.equals(Reply.bulk("hashtable"))
-                    && candidate.equals(Reply.bulk("listpack")));
-
     private static final Known SORTED = new Known(
             "a sorted set that SORT has read keeps its compact form, which redis-server gives up",
             (command, model, candidate) -> isSubcommand(command, "OBJECT", "ENCODING")
                     && command.args().get(2).startsWith(SortFamily.ZSETS)
                     && model.equals(Reply.bulk("skiplist"))
                     && candidate.equals(Reply.bulk("listpack")));
-
-    private static final Known REPEATED_MEMBERS = new Known(
-            "since Redis 7.2 ZADD chooses the form of a new sorted set by how many members it is given, repeated or not",
-            (command, model, candidate) -> isSubcommand(command, "OBJECT", "ENCODING")
-                    && model.equals(Reply.bulk("listpack"))
-                    && candidate.equals(Reply.bulk("skiplist")));
-
-    private static final Known MINUS_ZERO = new Known(
-            "a skiplist keeps the sign of minus zero, and Redis 7.2 makes some sorted sets skiplists earlier",
-            (command, model, candidate) -> command.name().matches("B?Z.*")
-                    && ReplyRule.sameTexts(
-                            model,
-                            candidate,
-                            (one, other) -> isSameScore(one, other) || one.equals("0") && other.equals("-0")));
-
-    private static final Known MINUS_ZERO_IN_ANY_ORDER = new Known(
-            "ZSCAN of a skiplist keeps the sign of minus zero too, and has the members in another order",
-            (command, model, candidate) -> command.name().equals("ZSCAN")
-                    && ReplyRule.UNORDERED.same(withoutMinusZero(model), withoutMinusZero(candidate)));
-
-    private static Reply withoutMinusZero(Reply reply) {
-        if (reply.items() == null) {
-            return reply.equals(Reply.bulk("-0")) ? Reply.bulk("0") : reply;
-        }
-        return Reply.of(
-                reply.type(),
-                reply.asList().stream().map(Differences::withoutMinusZero).toList());
-    }
-
-    private static final Known SHORT_SCORES = new Known(
-            "Redis 7.2 prints scores with as few digits as tell them apart, and rounds distances after multiplying",
-            (command, model, candidate) -> command.name().matches("B?Z.*|GEO.*")
-                    && ReplyRule.sameTexts(model, candidate, Differences::isSameScore));
-
-    /** Whether two texts are the same score, or the same distance except for the last decimal. */
-    private static boolean isSameScore(String model, String candidate) {
-        boolean distances =
-                DISTANCE.matcher(model).matches() && DISTANCE.matcher(candidate).matches();
-        return ReplyRule.isSameNumber(model, candidate)
-                || distances && Math.abs(Double.parseDouble(model) - Double.parseDouble(candidate)) < 0.00015;
-    }
-
-    private static final Known IDLE_CONSUMERS = new Known(
-            "consumers that get nothing are made too since Redis 7.2, which also tells when they last got something",
-            (command, model, candidate) ->
-                    command.name().equals("XINFO") && StreamReplies.sameToOlderServers(model, candidate));
-
-    private static final Known NEW_CONSUMERS = new Known(
-            "a consumer that got nothing so far is new to a redis-server before 7.2",
-            (command, model, candidate) -> isSubcommand(command, "XGROUP", "CREATECONSUMER")
-                    && model.equals(Reply.integer(1))
-                    && candidate.equals(Reply.integer(0)));
-
-    private static final Known LAST_SEQUENCE = new Known(
-            "no sequence is left of a time that an id gives: before Redis 7.2 the error was any of XADD's",
-            (command, model, candidate) -> command.name().equals("XADD")
-                    && model.isError()
-                    && candidate.isError()
-                    && candidate.asText().contains("equal or smaller"));
-
-    private static final Known UNBALANCED_STREAMS = new Known(
-            "the error for streams without ids has other words since Redis 7.2",
-            (command, model, candidate) -> model.isError()
-                    && candidate.isError()
-                    && model.asText().startsWith("ERR Unbalanced XREAD list of streams")
-                    && candidate.asText().startsWith("ERR Unbalanced 'xread"));
-
-    private static final Known REFUSALS = new Known(
-            "since Redis 7.2 the refusal of a request names the user",
-            (command, model, candidate) -> model.isError()
-                    && candidate.isError()
-                    && model.asText().startsWith("NOPERM this user has no permissions to ")
-                    && refusalOf72(model.asText()).equals(withoutUser(candidate.asText())));
-
-    private static final Known DRY_REFUSALS = new Known(
-            "since Redis 7.2 the answer of a dry run names the user, and all of a key with zero bytes",
-            (command, model, candidate) -> isSubcommand(command, "ACL", "DRYRUN")
-                    && model.type() == Reply.Type.BULK
-                    && candidate.type() == Reply.Type.BULK
-                    && model.asText()
-                            .equals("This user"
-                                    + withoutUser(candidate.asText())
-                                            .substring("User".length())
-                                            .replaceFirst("(?s)\0.*(?=' (key|channel)$)", "")));
 
     private static final Known ZERO_BYTES = new Known(
             "redis-server compares the patterns of PSUBSCRIBE with those of the user up to the first zero byte only,"
@@ -241,25 +123,6 @@ public final class Differences {
                     && model.asText().startsWith("ERR Insufficient memory")
                     && !candidate.isError());
 
-    private static String refusalOf72(String refusalOf70) {
-        if (refusalOf70.endsWith("access one of the keys used as arguments")) {
-            return "NOPERM No permissions to access a key";
-        }
-        return refusalOf70.endsWith("access one of the channels used as arguments")
-                ? "NOPERM No permissions to access a channel"
-                : refusalOf70.replace("NOPERM this user has", "NOPERM User has");
-    }
-
-    private static String withoutUser(String text) {
-        return text.replaceFirst("(?s)User .* has no permissions", "User has no permissions");
-    }
-
-    private static final Known RULES_OF_USERS = new Known(
-            "since Redis 7.2 the rules for commands are shown as they were given, and before as few as do the same;"
-                    + " new users are sanitize-payload since then",
-            (command, model, candidate) ->
-                    command.name().equals("ACL") && withoutCommandRules(model).equals(withoutCommandRules(candidate)));
-
     private static final Known ORDER_IN_SCRIPTS = new Known(
             "what HGETALL gives a script has the order of the server's hash table",
             (command, model, candidate) -> command.name().matches("(EVAL|FCALL).*")
@@ -280,21 +143,60 @@ public final class Differences {
             (command, model, candidate) -> command.name().matches("EXEC|(EVAL|FCALL).*")
                     && texts(candidate).anyMatch(UNRESERVED_SLOTS.asPredicate()));
 
-    private static String withoutCommandRules(Reply reply) {
+    private static final Known OPEN_RANGES = new Known(
+            "BITCOUNT needs no end, as in Valkey",
+            (command, model, candidate) -> hasOpenRange(command) && model.equals(Reply.error("ERR syntax error")));
+
+    private static final Known CATEGORIES = new Known(
+            "arrays, JSON and the filters have ACL categories",
+            (command, model, candidate) ->
+                    isSubcommand(command, "ACL", "CAT") && oldCategories(model).equals(oldCategories(candidate)));
+
+    private static List<String> oldCategories(Reply reply) {
         return texts(reply)
-                .collect(Collectors.joining("\n"))
-                .replaceAll("(?<!skip-)sanitize-payload[ \n]", "")
-                .replaceAll("[+-][A-Za-z@|0-9_-]+ ?", "");
+                .filter(name -> !name.matches("array|json|bloom|cuckoo|cms|topk|tdigest"))
+                .toList();
+    }
+
+    /** Matches two replies to OBJECT ENCODING by regular expressions. */
+    static Applies encodings(String ofModel, String ofCandidate) {
+        return (command, model, candidate) -> isSubcommand(command, "OBJECT", "ENCODING")
+                && String.valueOf(model.text()).matches(ofModel)
+                && String.valueOf(candidate.text()).matches(ofCandidate);
+    }
+
+    /** Matches two errors by regular expressions. */
+    static Applies errors(String ofModel, String ofCandidate) {
+        return (command, model, candidate) -> isError(model, ofModel) && isError(candidate, ofCandidate);
+    }
+
+    static boolean isUnknownWithoutArguments(Command command, Reply model, Reply candidate) {
+        return command.args().size() == 1
+                && candidate.isError()
+                && model.equals(Reply.error(candidate.asText() + ", with args beginning with: "));
+    }
+
+    static boolean isError(Reply reply, String expression) {
+        return reply.isError() && reply.asText().matches("(?s)" + expression);
+    }
+
+    /** Whether one server refuses an argument, and the other has stopped at a missing key or one of another type. */
+    static boolean isCheckedEarlier(Reply ofArgument, Reply ofKey) {
+        return isError(ofArgument, "ERR (syntax error|value is not an integer|invalid expire time).*")
+                && (ofKey.isNil()
+                        || ofKey.equals(Reply.integer(0))
+                        || ofKey.equals(Reply.integer(-1))
+                        || isError(ofKey, "WRONGTYPE.*"));
     }
 
     /** All texts in a reply, at any depth and without truncation. */
-    private static Stream<String> texts(Reply reply) {
+    static Stream<String> texts(Reply reply) {
         return reply.items() == null
                 ? Stream.of(String.valueOf(reply.text()))
                 : reply.items().stream().flatMap(Differences::texts);
     }
 
-    private static boolean isSubcommand(Command command, String container, String subcommand) {
+    static boolean isSubcommand(Command command, String container, String subcommand) {
         return command.name().equals(container)
                 && command.args().size() > 1
                 && command.args().get(1).equalsIgnoreCase(subcommand);
@@ -310,28 +212,59 @@ public final class Differences {
             LONG_INDEXES,
             CORRUPT_COUNTERS,
             BROKEN_ERRORS,
-            LONG_TEXTS);
-    private static final List<Known> BEFORE_7_2 = List.of(
-            SMALL_LISTS,
-            SMALL_SETS,
-            HELP,
-            LONG_TIMEOUTS,
-            MIN_RANK,
-            REPEATED_MEMBERS,
-            SHORT_SCORES,
-            MINUS_ZERO,
-            MINUS_ZERO_IN_ANY_ORDER,
-            IDLE_CONSUMERS,
-            NEW_CONSUMERS,
-            LAST_SEQUENCE,
-            UNBALANCED_STREAMS,
-            REFUSALS,
-            DRY_REFUSALS,
-            RULES_OF_USERS);
+            LONG_TEXTS,
+            OPEN_RANGES,
+            CATEGORIES);
+
+    private static final Known GUESSED_KEYS = new Known(
+            "a cluster of Redis 8 checks the slots of a malformed XREAD, and of a STORE that a later one replaces",
+            (command, model, candidate) -> command.name().startsWith("XREAD")
+                    ? isError(model, "CROSSSLOT.*")
+                            && (isError(candidate, "(ERR|NOGROUP) .*") || candidate.equals(Reply.status("QUEUED")))
+                    : hasTwoTargets(command) && isError(model, "CROSSSLOT.*") != isError(candidate, "CROSSSLOT.*"));
+
+    private static boolean hasTwoTargets(Command command) {
+        return command.name().startsWith("GEORADIUS")
+                && command.args().stream()
+                                .filter(word -> word.matches("(?i)STORE(DIST)?"))
+                                .count()
+                        > 1;
+    }
+
+    private static final List<Known> OF_REDIS_8 = List.of(
+            GUESSED_KEYS,
+            new Known("a string that gets a shorter key stays raw in Redis", encodings("raw", "embstr")),
+            new Known("a hash stays a listpackex in Redis when no field expires", encodings("listpackex", "listpack")));
+
+    /** Matches the events that Redis 8.8 may report differently: the key miss of BITCOUNT without an end. */
+    static Predicate<String> events(List<Step> pipeline) {
+        boolean missesDiffer = pipeline.stream().map(Step::command).anyMatch(Differences::hasOpenRange);
+        return event -> missesDiffer && KeyspaceEventLog.isMiss(event);
+    }
+
+    private static boolean hasOpenRange(Command command) {
+        return command.name().equals("BITCOUNT") && command.args().size() == 3;
+    }
+
+    static boolean hasAny(List<Step> pipeline, String names) {
+        return pipeline.stream()
+                .map(step -> step.command().name())
+                .anyMatch(Pattern.compile(names).asMatchPredicate());
+    }
+
+    /** Returns the reason why this command must not be sent, if there is one. */
+    Optional<String> reasonToAvoid(Command command) {
+        return avoided.stream()
+                .filter(each -> each.when().test(command))
+                .map(Avoided::reason)
+                .findFirst();
+    }
 
     /** Whether the difference with this reason means that only one of the servers has changed its data. */
     static boolean leavesOtherData(String reason) {
         return reason.equals(CORRUPT_COUNTERS.reason())
+                || reason.equals(GUESSED_KEYS.reason())
+                || reason.equals(OlderRedisDifferences.OWN_ELEMENTS.reason())
                 || reason.equals(LONG_INDEXES.reason())
                 || reason.equals(WATCH_AND_ALL_KEYS.reason());
     }

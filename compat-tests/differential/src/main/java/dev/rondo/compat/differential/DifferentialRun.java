@@ -1,16 +1,14 @@
 package dev.rondo.compat.differential;
 
-import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoGroup;
 import dev.rondo.compat.testkit.RondoNodes;
-import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -18,7 +16,7 @@ import picocli.CommandLine.Option;
  * Rondo, unless the ports of running servers are given. The exit code is 1 if there is a difference that is not listed
  * as known.
  */
-@Command(name = "fuzz", mixinStandardHelpOptions = true, description = "Holds Rondo against redis-server.")
+@Command(name = "fuzz", mixinStandardHelpOptions = true, description = "Holds Rondo against Redis or Valkey.")
 public final class DifferentialRun implements Callable<Integer> {
     private static final int EPISODES_PER_LIFE = 1000;
 
@@ -61,79 +59,67 @@ public final class DifferentialRun implements Callable<Integer> {
     @Option(names = "--events", description = "compare keyspace events too")
     private boolean events;
 
-    @Option(names = "--model-port", description = "a running redis-server on loopback; it will be emptied")
-    private int modelPort;
+    @Mixin
+    private ModelOptions reference = new ModelOptions();
 
     @Option(names = "--candidate-port", description = "a running server on loopback to hold against it; emptied too")
     private int candidatePort;
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new DifferentialRun()).execute(args));
+        System.exit(ModelOptions.execute(new DifferentialRun(), args));
     }
 
     @Override
     public Integer call() {
-        List<CommandFamily> chosen = families == null ? Families.all() : Families.named(families);
+        Model model = reference.identify();
+        if (disk && model != Model.installed()) {
+            throw reference.usageError("--disk works only with the installed Redis.");
+        }
+        List<CommandFamily> chosen = families == null ? Families.of(model) : Families.named(model, families);
         System.out.printf(
                 "seed %d, %d commands of %s%n",
                 seed, commands, chosen.stream().map(CommandFamily::name).toList());
         long beginNs = System.nanoTime();
-        DifferentialTester.Result result = compare(chosen);
+        DifferentialTester.Result result = compare(chosen, Differences.of(model));
         return report(result, (System.nanoTime() - beginNs) / 1e9);
     }
 
-    private DifferentialTester.Result compare(List<CommandFamily> chosen) {
+    private DifferentialTester.Result compare(List<CommandFamily> chosen, Differences meant) {
         if (disk) {
-            return new DiskTester(differences(), chosen).run(seed, commands, maxDifferences);
+            return new DiskTester(meant, chosen).run(seed, commands, maxDifferences);
         }
         if (replicated) {
-            return compareGroup(chosen);
+            return compareGroup(chosen, meant);
         }
-        return cluster ? compareCluster(chosen) : comparePlain(chosen);
+        return cluster ? compareCluster(chosen, meant) : comparePlain(chosen, meant);
     }
 
-    private DifferentialTester.Result compareGroup(List<CommandFamily> chosen) {
-        try (OptionalServer model = new OptionalServer(modelPort, () -> RedisServers.plain(RedisServers.prompt()));
+    private DifferentialTester.Result compareGroup(List<CommandFamily> chosen, Differences meant) {
+        try (OptionalServer model = reference.plain();
                 RondoGroup group = GroupTester.startGroup(mode)) {
-            EpisodeRunner runner = GroupTester.runner(model.port(), group, differences(model));
+            EpisodeRunner runner = GroupTester.runner(model.port(), group, meant);
             return new DifferentialTester(events ? runner.comparingEvents() : runner, GroupTester.generator(chosen))
                     .run(seed, commands, maxDifferences);
         }
     }
 
-    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen) {
-        try (OptionalServer model = new OptionalServer(modelPort, () -> RedisServers.plain(RedisServers.prompt()));
+    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen, Differences meant) {
+        try (OptionalServer model = reference.plain();
                 OptionalServer candidate = new OptionalServer(candidatePort, RondoNodes::plainAsUsersDo)) {
-            EpisodeRunner runner = new EpisodeRunner(model.port(), candidate.port(), differences(model));
+            EpisodeRunner runner = new EpisodeRunner(model.port(), candidate.port(), meant);
             return new DifferentialTester(
                             events ? runner.comparingEvents() : runner, new EpisodeGenerator(chosen, KeyNames.ANY_SLOT))
                     .run(seed, commands, maxDifferences);
         }
     }
 
-    private DifferentialTester.Result compareCluster(List<CommandFamily> chosen) {
-        try (OptionalServer model =
-                        new OptionalServer(modelPort, () -> RedisServers.clusterOfOne(RedisServers.prompt()));
+    private DifferentialTester.Result compareCluster(List<CommandFamily> chosen, Differences meant) {
+        try (OptionalServer model = reference.clusterOfOne();
                 // The comparison after a kill writes to the only node that is left.
                 RondoCluster candidate =
                         RondoCluster.startSmallest("--commit-mode", mode, "--commit-without-replicas", "continue")) {
-            return new ClusterTester(model.port(), candidate, differences(model), chosen, EPISODES_PER_LIFE)
+            return new ClusterTester(model.port(), candidate, meant, chosen, EPISODES_PER_LIFE)
                     .run(seed, commands / ClusterTester.EPISODE_LENGTH, maxDifferences);
-        }
-    }
-
-    /** Returns the intended differences for the version of the installed redis-server. */
-    private static Differences differences() {
-        try (OptionalServer model = new OptionalServer(0, RedisServers::plain)) {
-            return differences(model);
-        }
-    }
-
-    /** Returns the intended differences for the version of this redis-server. */
-    private static Differences differences(OptionalServer model) {
-        try (RespConnection connection = RespConnection.to(model.port())) {
-            String info = connection.command("INFO", "server").asText();
-            return Differences.ofRondo(info.replaceFirst("(?s).*\\nredis_version:([^\\r\\n]+).*", "$1"));
         }
     }
 

@@ -23,11 +23,6 @@ public final class DumpPayload {
         return versioned + littleEndian(checksum(versioned), 8);
     }
 
-    /** Converts a payload to the RDB version that every Redis 7 accepts. The value stays the same. */
-    static String inCommonVersion(String payload) {
-        return of(body(payload), COMMON_VERSION);
-    }
-
     /** The RDB version of a payload. */
     public static int versionOf(String payload) {
         int at = payload.length() - FOOTER_BYTES;

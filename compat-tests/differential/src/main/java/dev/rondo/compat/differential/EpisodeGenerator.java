@@ -55,11 +55,7 @@ public final class EpisodeGenerator {
                     || inTransaction[step.connection()] && step.command().mayLogIn()) {
                 step = step(company, new Draw(random, place));
             }
-            switch (step.command().name()) {
-                case "MULTI" -> inTransaction[step.connection()] = true;
-                case "EXEC", "DISCARD", "RESET" -> inTransaction[step.connection()] = false;
-                default -> {}
-            }
+            inTransaction[step.connection()] = step.command().leavesTransactionOpen(inTransaction[step.connection()]);
             steps.add(step);
         }
         return steps;

@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  */
 public final class EpisodeRunner {
     private static final int LONGEST_PIPELINE = 200;
+    private static final Command PING = new Command(List.of("PING"), ReplyRule.EXACT);
 
     /** The comparison after the last step. */
     @FunctionalInterface
@@ -85,7 +86,8 @@ public final class EpisodeRunner {
     Optional<Mismatch> play(List<Step> steps) {
         try (Side model = Side.emptied(modelPort, withEvents);
                 Side candidate = Side.emptied(candidatePort, withEvents)) {
-            Optional<Mismatch> mismatch = playSteps(steps, model, candidate);
+            Model kind = model.kind();
+            Optional<Mismatch> mismatch = playSteps(withoutAvoided(steps, kind), kind, model, candidate);
             mismatch = mismatch.or(() -> compareEnds(steps, model, candidate));
             if (mismatch.isPresent() && differences.isRestoredEncoding(steps, mismatch.get())) {
                 explained.merge(RESTORED_ENCODING, 1, Integer::sum);
@@ -98,7 +100,24 @@ public final class EpisodeRunner {
         }
     }
 
-    private Optional<Mismatch> playSteps(List<Step> steps, Side model, Side candidate) {
+    /** Replaces the commands that must not be sent with PING, so that the other steps keep their numbers. */
+    private List<Step> withoutAvoided(List<Step> steps, Model kind) {
+        List<Step> sent = new ArrayList<>();
+        boolean[] inTransaction = new boolean[Step.CONNECTIONS];
+        for (Step step : steps) {
+            String name = step.command().name();
+            boolean isNested = inTransaction[step.connection()] && (name.equals("MULTI") || name.equals("WATCH"));
+            Optional<String> reason = kind == Model.VALKEY && isNested
+                    ? Optional.of(ValkeyDifferences.NESTING)
+                    : differences.reasonToAvoid(step.command());
+            reason.ifPresent(text -> explained.merge("not sent: " + text, 1, Integer::sum));
+            sent.add(reason.isPresent() ? new Step(step.connection(), PING) : step);
+            inTransaction[step.connection()] = step.command().leavesTransactionOpen(inTransaction[step.connection()]);
+        }
+        return sent;
+    }
+
+    private Optional<Mismatch> playSteps(List<Step> steps, Model kind, Side model, Side candidate) {
         List<ReplyComparison> comparisons = new ArrayList<>();
         for (int i = 0; i < Step.CONNECTIONS; i++) {
             comparisons.add(new ReplyComparison(differences, explained));
@@ -118,8 +137,8 @@ public final class EpisodeRunner {
                     candidate.client(connection),
                     comparisons.get(connection),
                     hidesAChange);
-            if (mismatch.isEmpty()) {
-                mismatch = compareEvents(steps.subList(firstExecuted(steps, from), to), to - 1, model, candidate);
+            if (mismatch.isEmpty() && withEvents) {
+                mismatch = compareEvents(steps.subList(firstExecuted(steps, from), to), to - 1, kind, model, candidate);
             }
             if (mismatch.isPresent()) {
                 return mismatch;
@@ -144,35 +163,24 @@ public final class EpisodeRunner {
         return first;
     }
 
-    private static Optional<Mismatch> compareEvents(List<Step> pipeline, int lastIndex, Side model, Side candidate) {
-        Predicate<String> isOfOldVersions = eventsOfOldVersions(pipeline);
+    private static Optional<Mismatch> compareEvents(
+            List<Step> pipeline, int lastIndex, Model kind, Side model, Side candidate) {
+        Predicate<String> mayDiffer =
+                switch (kind) {
+                    case OLDER_REDIS -> OlderRedisDifferences.events(pipeline);
+                    case REDIS -> Differences.events(pipeline);
+                    case VALKEY -> ValkeyDifferences.events(pipeline);
+                };
         List<String> expected = model.takeEvents();
         List<String> actual = candidate.takeEvents();
-        expected.removeIf(isOfOldVersions);
-        actual.removeIf(isOfOldVersions);
+        expected.removeIf(mayDiffer);
+        actual.removeIf(mayDiffer);
         if (pipeline.stream().anyMatch(step -> step.command().name().startsWith("SORT"))) {
             // Redis looks up the keys of a BY pattern in the order of a hash table, which changes with each start.
             KeyspaceEventLog.sortRunsOfMisses(expected);
             KeyspaceEventLog.sortRunsOfMisses(actual);
         }
         return KeyspaceEventLog.difference(lastIndex, expected, actual);
-    }
-
-    /**
-     * Matches events that Redis before 7.2 may report differently:
-     *
-     * <ul>
-     *   <li>SCAN with TYPE reported key misses.
-     *   <li>LPOS reported a key miss where it should have refused the rank.
-     *   <li>Consumers that received nothing were not created.
-     * </ul>
-     */
-    private static Predicate<String> eventsOfOldVersions(List<Step> pipeline) {
-        boolean missesDiffer = pipeline.stream()
-                .map(Step::command)
-                .anyMatch(command ->
-                        command.name().equals("SCAN") || command.name().equals("LPOS"));
-        return event -> missesDiffer && KeyspaceEventLog.isMiss(event) || KeyspaceEventLog.isOfConsumer(event);
     }
 
     private static int endOfPipeline(List<Step> steps, int from) {

@@ -21,6 +21,7 @@ import static dev.rondo.compat.differential.Args.word;
 
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The command families of the differential tester. Some commands cannot be compared one by one (pub/sub, CLIENT REPLY,
@@ -34,8 +35,28 @@ public final class Families {
 
     private Families() {}
 
-    /** All families. A run can choose some of them by name. */
+    /** The families of the installed Redis. */
     public static List<CommandFamily> all() {
+        return of(Model.installed());
+    }
+
+    /** All families that a server knows. A run can choose some of them by name. */
+    public static List<CommandFamily> of(Model model) {
+        List<CommandFamily> newer =
+                switch (model) {
+                    case OLDER_REDIS -> List.of();
+                    case REDIS ->
+                        List.of(
+                                NewerKeyFamilies.ofBoth(),
+                                NewerKeyFamilies.ofRedis(),
+                                Redis8StreamFamily.streams(),
+                                ArrayFamily.arrays());
+                    case VALKEY -> List.of(NewerKeyFamilies.ofBoth(), NewerKeyFamilies.ofValkey());
+                };
+        return Stream.concat(common().stream(), newer.stream()).toList();
+    }
+
+    private static List<CommandFamily> common() {
         return List.of(
                 strings(),
                 keys(),
@@ -55,11 +76,16 @@ public final class Families {
     }
 
     public static List<CommandFamily> named(List<String> names) {
-        List<CommandFamily> chosen =
-                all().stream().filter(family -> names.contains(family.name())).toList();
+        return named(Model.installed(), names);
+    }
+
+    static List<CommandFamily> named(Model model, List<String> names) {
+        List<CommandFamily> chosen = of(model).stream()
+                .filter(family -> names.contains(family.name()))
+                .toList();
         if (chosen.size() != names.size()) {
-            throw new IllegalArgumentException(
-                    "families are " + all().stream().map(CommandFamily::name).toList() + ", not " + names);
+            throw new IllegalArgumentException("families are "
+                    + of(model).stream().map(CommandFamily::name).toList() + ", not " + names);
         }
         return chosen;
     }

@@ -13,12 +13,25 @@ import static dev.rondo.compat.differential.Args.repeated;
 import static dev.rondo.compat.differential.Args.value;
 import static dev.rondo.compat.differential.Args.word;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+
 /**
  * The GEO commands, for the differential tester. Their places are all over the world, close together, and at the
  * limits.
  */
 final class GeoFamily {
     private GeoFamily() {}
+
+    /** Whether the model has printed the candidate's number with 17 decimals, as Redis 7 and Valkey do. */
+    static boolean isSameCoordinate(String model, String candidate) {
+        return ReplyRule.isNumber(candidate)
+                && new BigDecimal(Double.parseDouble(candidate))
+                        .setScale(17, RoundingMode.HALF_EVEN)
+                        .stripTrailingZeros()
+                        .toPlainString()
+                        .equals(model);
+    }
 
     static CommandFamily geo() {
         CommandFamily family = CommandFamily.named("geo");

@@ -29,7 +29,8 @@ final class KeyspaceComparison {
     private static final long REMOVAL_NS = 5_000_000_000L;
     private static final long LOOK_NS = 5_000_000;
     private static final Reply OK = Reply.status("OK");
-    private static final Reply NOT_IN_CLUSTER = Reply.error("ERR SELECT is not allowed in cluster mode");
+    private static final Set<Reply> NOT_IN_CLUSTER = Set.of(
+            Reply.error("ERR SELECT is not allowed in cluster mode"), Reply.error("ERR DB index is out of range"));
 
     /** Where the candidate has its keys from. */
     private enum Origin {
@@ -41,6 +42,8 @@ final class KeyspaceComparison {
     private final Side model;
     private final Side candidate;
     private final Origin origin;
+    /** The kind of the side that is not Rondo. */
+    private final Model kind;
 
     KeyspaceComparison(Side model, Side candidate) {
         this(model, candidate, Origin.COMMANDS);
@@ -50,6 +53,7 @@ final class KeyspaceComparison {
         this.model = model;
         this.candidate = candidate;
         this.origin = origin;
+        this.kind = model.kind() == Model.REDIS ? candidate.kind() : model.kind();
     }
 
     /** For a candidate that received all data as a replica, from the effects of a primary. */
@@ -76,7 +80,7 @@ final class KeyspaceComparison {
     private Optional<Mismatch> inEachDatabase(int steps, Function<Set<String>, Optional<Mismatch>> comparison) {
         for (String database : databases()) {
             Reply selected = model.inspect("SELECT", database);
-            if (selected.equals(NOT_IN_CLUSTER)) {
+            if (NOT_IN_CLUSTER.contains(selected)) {
                 continue;
             }
             Optional<Mismatch> mismatch = differenceIn(
@@ -149,8 +153,13 @@ final class KeyspaceComparison {
             String type = types.get(i);
             aspects.add(new Aspect(List.of("TYPE", key), ReplyRule.EXACT));
             aspects.add(new Aspect(List.of("OBJECT", "ENCODING", key), encodingRule(type, key)));
-            aspects.add(readerOf(type, key));
+            aspects.add(readerOf(type, key, origin != Origin.COMMANDS));
             aspects.add(new Aspect(List.of("PTTL", key), CLOSE_IN_TIME));
+            if (type.equals("array")) {
+                aspects.add(new Aspect(List.of("ARNEXT", key), ReplyRule.EXACT));
+            } else if (type.equals("hash") && kind != Model.OLDER_REDIS) {
+                aspects.add(expiriesOfFields(key));
+            }
         }
         List<List<String>> questions = aspects.stream().map(Aspect::question).toList();
         List<Reply> expected = model.inspect(questions);
@@ -165,6 +174,13 @@ final class KeyspaceComparison {
         return Optional.empty();
     }
 
+    private Aspect expiriesOfFields(String key) {
+        List<String> fields = model.inspect("HKEYS", key).asTexts();
+        List<String> question = new ArrayList<>(List.of("HPTTL", key, "FIELDS", Integer.toString(fields.size())));
+        question.addAll(fields);
+        return new Aspect(question, NewerKeyFamilies.CLOSE_MILLIS);
+    }
+
     private static List<String> typesOf(List<String> keys, Side side) {
         return side.inspect(keys.stream().map(key -> List.of("TYPE", key)).toList()).stream()
                 .map(Reply::asText)
@@ -177,6 +193,7 @@ final class KeyspaceComparison {
      * <ul>
      *   <li>Small lists, and small sets that contain more than integers, are compact since Redis 7.2. The installed
      *       server may be older.
+     *   <li>Strings and hashes differ as the {@link Differences} of the model say.
      *   <li>In redis-server, a small sorted set is no longer compact after SORT has read it.
      *   <li>On a replica, as in Redis, a whole number from INCRBYFLOAT is an integer, because the replica receives SET.
      *   <li>On a replica, a short string that was copied as a whole is not "raw", however it was created.
@@ -186,34 +203,45 @@ final class KeyspaceComparison {
         if (origin == Origin.FILE) {
             return (expected, actual) -> true;
         }
+        boolean isExact = kind != Model.OLDER_REDIS && origin == Origin.COMMANDS;
         return switch (type) {
-            case "string" -> origin == Origin.EFFECTS ? KeyspaceComparison::sameOrShorter : ReplyRule.EXACT;
+            case "string" ->
+                (expected, actual) ->
+                        (kind == Model.REDIS ? or("raw", "embstr") : or("embstr", "raw")).same(expected, actual)
+                                || origin == Origin.EFFECTS && sameOrShorter(expected, actual);
+            case "hash" -> kind == Model.VALKEY ? or("hashtable", "listpack(ex)?") : or("listpackex", "listpack");
             case "zset" -> key.startsWith(SortFamily.ZSETS) ? or("skiplist", "listpack") : ReplyRule.EXACT;
-            case "set" -> or("hashtable", "listpack");
-            case "list" -> or("quicklist", "listpack");
+            case "set" -> isExact ? ReplyRule.EXACT : or("hashtable", "listpack");
+            case "list" -> isExact ? ReplyRule.EXACT : or("quicklist", "listpack");
             default -> ReplyRule.EXACT;
         };
     }
 
-    /** Accepts equal encodings, and this pair of different ones. */
+    /** Accepts equal encodings, and this pair of different ones. The second is a regular expression. */
     private static ReplyRule or(String ofModel, String ofCandidate) {
         return (expected, actual) -> expected.equals(actual)
-                || expected.equals(Reply.bulk(ofModel)) && actual.equals(Reply.bulk(ofCandidate));
+                || expected.equals(Reply.bulk(ofModel))
+                        && String.valueOf(actual.text()).matches(ofCandidate);
     }
 
     private static boolean sameOrShorter(Reply expected, Reply actual) {
         return or("raw", "embstr").same(expected, actual) || actual.equals(Reply.bulk("int"));
     }
 
-    /** Returns the command that reads a whole value, and the rule for comparing its replies. */
-    private static Aspect readerOf(String type, String key) {
+    /**
+     * Returns the command that reads a whole value, and the rule for comparing its replies.
+     *
+     * @param isCopy whether the value may have travelled in the format of Redis 7.0
+     */
+    private Aspect readerOf(String type, String key, boolean isCopy) {
         ReplyRule rule =
                 switch (type) {
                     case "hash" -> ReplyRule.UNORDERED_PAIRS;
                     case "set" -> ReplyRule.UNORDERED;
                     // Before 7.2, a large ZADD lost the sign of minus zero while the set was still compact.
                     case "zset" -> ReplyRule.CLOSE_BUT_FOR_MINUS_ZERO;
-                    case "stream" -> StreamReplies::sameToOlderServers;
+                    case "stream" ->
+                        (expected, actual) -> StreamReplies.sameTo(isCopy ? Model.OLDER_REDIS : kind, expected, actual);
                     case "string" -> KeyspaceComparison::sameOrCut;
                     default -> ReplyRule.EXACT;
                 };
@@ -229,24 +257,37 @@ final class KeyspaceComparison {
                 || expected.asText().startsWith("HYLL") && HyperLogLogFamily.isCut(actual.asText());
     }
 
-    private Optional<Mismatch> firstDump(int steps, List<String> keys) {
-        return restored(steps, keys, model, candidate, "DUMP of the model on the candidate")
-                .or(() -> restored(steps, keys, candidate, model, "DUMP of the candidate on the model"));
+    /** Valkey has a format of its own for hashes with expiring fields. */
+    private List<String> restorable(List<String> keys) {
+        return keys.stream()
+                .filter(key -> kind != Model.VALKEY || !hasExpiringFields(key))
+                .toList();
     }
 
-    private static Optional<Mismatch> restored(int steps, List<String> keys, Side from, Side to, String subject) {
+    private boolean hasExpiringFields(String key) {
+        return model.inspect("TYPE", key).asText().equals("hash")
+                && model.inspect(List.of(expiriesOfFields(key).question())).get(0).asList().stream()
+                        .anyMatch(ttl -> ttl.asLong() >= 0);
+    }
+
+    private Optional<Mismatch> firstDump(int steps, List<String> keys) {
+        return restored(steps, keys, model, candidate, "DUMP of the model on the candidate")
+                .or(() -> restored(steps, restorable(keys), candidate, model, "DUMP of the candidate on the model"));
+    }
+
+    private Optional<Mismatch> restored(int steps, List<String> keys, Side from, Side to, String subject) {
         List<String> types = typesOf(keys, from);
         List<Aspect> readers = new ArrayList<>();
         List<List<String>> dumps = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            readers.add(readerOf(types.get(i), keys.get(i)));
+            readers.add(readerOf(types.get(i), keys.get(i), true));
             dumps.add(List.of("DUMP", keys.get(i)));
             dumps.add(readers.get(i).question());
         }
         List<Reply> dumped = from.inspect(dumps);
         List<List<String>> restores = new ArrayList<>();
         for (int i = 0; i < keys.size(); i++) {
-            String payload = DumpPayload.inCommonVersion(dumped.get(2 * i).asText());
+            String payload = dumped.get(2 * i).asText();
             restores.add(List.of("RESTORE", keys.get(i), "0", payload, "REPLACE"));
             restores.add(readers.get(i).question());
         }

@@ -138,7 +138,7 @@ public interface ReplyRule {
                 && Double.compare(Double.parseDouble(model), Double.parseDouble(candidate)) == 0;
     }
 
-    private static boolean isNumber(String text) {
+    static boolean isNumber(String text) {
         return text.matches("-?\\d+(\\.\\d+)?(e[+-]?\\d+)?");
     }
 

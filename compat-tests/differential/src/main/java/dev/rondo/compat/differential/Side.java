@@ -45,6 +45,11 @@ final class Side implements AutoCloseable {
         return new Side(RespConnection.to(port), null);
     }
 
+    /** Rondo counts as Redis. */
+    Model kind() {
+        return Model.of(inspector);
+    }
+
     RespConnection client(int index) {
         return clients.get(index);
     }

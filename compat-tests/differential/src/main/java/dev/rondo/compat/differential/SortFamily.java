@@ -52,6 +52,13 @@ final class SortFamily {
                 .unspoiled(1, ReplyRule.SAME_FIELDS, "HELLO", oneWordOf("2", "3"));
     }
 
+    /** Whether the command writes an element or a weight that only some versions take for a number. */
+    static boolean writesOddNumber(Command command) {
+        return command.name().matches("SET|HSET|RPUSH|SADD|ZADD")
+                && command.has("[wh]_.*|.*->|.*(list|set):\\d")
+                && command.has("| .*|0x.*|\\d+\0.*");
+    }
+
     private static void collections(CommandFamily family) {
         family.unspoiled(14, ReplyRule.EXACT, "RPUSH", list(), repeated(1, 12, element()))
                 .unspoiled(2, ReplyRule.EXACT, "RPUSH", list(), repeated(40, 150, element()))

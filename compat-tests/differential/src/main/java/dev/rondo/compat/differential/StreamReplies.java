@@ -12,13 +12,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamReplies {
     private static final Set<String> TIMES = Set.of("idle", "inactive", "seen-time", "active-time");
-    /** Fields that Redis 7.0 lacks or counts in another way, and the number of nodes, which DUMP can lower. */
-    private static final Set<String> SINCE_7_2 = Set.of(
-            "inactive",
-            "active-time",
+    /** Fields that Valkey and Redis 7 lack, or count in another way. */
+    private static final Set<String> OF_REDIS_8 = Set.of(
             "entries-read",
             "lag",
-            "radix-tree-keys",
             "nacked-count",
             "idmp-duration",
             "idmp-maxsize",
@@ -26,26 +23,29 @@ final class StreamReplies {
             "iids-tracked",
             "iids-added",
             "iids-duplicates");
+    /** Fields that Redis 7.0 lacks, and the number of nodes, which DUMP can lower. */
+    private static final Set<String> SINCE_7_2 = Set.of("inactive", "active-time", "radix-tree-keys");
     /** Times are rounded to this. It is much longer than a run. */
     private static final double COARSE_MS = 100_000;
     /** Greater values are times of day, not durations. */
     private static final long MIN_TIME_OF_DAY_MS = 100_000_000_000L;
 
     private final boolean since72;
+    private final boolean isRedis8;
 
-    private StreamReplies(boolean since72) {
-        this.since72 = since72;
+    private StreamReplies(Model kind) {
+        since72 = kind != Model.OLDER_REDIS;
+        isRedis8 = kind == Model.REDIS;
     }
 
     /** Whether the replies are equal except for slightly different times. */
     static boolean same(Reply model, Reply candidate) {
-        StreamReplies all = new StreamReplies(true);
-        return all.normal(model).equals(all.normal(candidate));
+        return sameTo(Model.REDIS, model, candidate);
     }
 
-    /** Like {@link #same}, but also ignores what a server older than 7.2 does not know. */
-    static boolean sameToOlderServers(Reply model, Reply candidate) {
-        StreamReplies common = new StreamReplies(false);
+    /** Like {@link #same}, but also ignores what this kind of server does not know. */
+    static boolean sameTo(Model kind, Reply model, Reply candidate) {
+        StreamReplies common = new StreamReplies(kind);
         return common.normal(model).equals(common.normal(candidate));
     }
 
@@ -59,7 +59,7 @@ final class StreamReplies {
             String field = isFieldAt(items, i) ? items.get(i).asText() : "";
             if (!since72 && (SINCE_7_2.contains(field) || isCountOfConsumers(items, i))) {
                 i++;
-            } else if (field.equals("radix-tree-nodes")) {
+            } else if (field.equals("radix-tree-nodes") || !isRedis8 && OF_REDIS_8.contains(field)) {
                 i++;
             } else if (TIMES.contains(field)) {
                 parts.add(field + coarse(items.get(++i)));

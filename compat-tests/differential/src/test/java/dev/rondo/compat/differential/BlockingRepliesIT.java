@@ -1,7 +1,5 @@
 package dev.rondo.compat.differential;
 
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.testkit.ServerPair;
@@ -9,6 +7,8 @@ import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.compat.differential.commands.CommandComparison;
 import dev.rondo.compat.differential.commands.CommandTables;
 import dev.rondo.compat.differential.commands.MissingCommands;
+import dev.rondo.compat.testkit.Reference;
 import dev.rondo.compat.testkit.ServerPair;
+import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,8 +21,15 @@ class CommandMetadataIT {
     static final ServerPair SERVERS = new ServerPair();
 
     private static CommandComparison comparison() {
+        return comparison(SERVERS.redis());
+    }
+
+    private static CommandComparison comparison(ServerProcess model) {
         return new CommandComparison(
-                CommandTables.of(SERVERS.redis()), CommandTables.of(SERVERS.rondo()), MissingCommands.ofRondo());
+                Model.at(model.port()),
+                CommandTables.of(model),
+                CommandTables.of(SERVERS.rondo()),
+                MissingCommands.ofRondo());
     }
 
     @Test
@@ -30,6 +40,17 @@ class CommandMetadataIT {
     @Test
     void noCommandIsMissingWithoutAReason() {
         assertEquals(List.of(), comparison().unaccounted());
+    }
+
+    @Test
+    @Tag("valkey")
+    void theCommandsOfValkeyAreHereToo() {
+        try (ServerProcess valkey = Reference.VALKEY.start()) {
+            CommandComparison comparison = comparison(valkey);
+
+            assertEquals(List.of(), comparison.unaccounted());
+            assertEquals(List.of(), comparison.differences());
+        }
     }
 
     @Test

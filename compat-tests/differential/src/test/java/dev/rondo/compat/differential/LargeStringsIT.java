@@ -1,9 +1,9 @@
 package dev.rondo.compat.differential;
 
-import dev.rondo.compat.testkit.Reference;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.Reference;
 import dev.rondo.compat.testkit.ServerPair;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;

@@ -98,9 +98,11 @@ final class Script {
         return all.stream().map(Script::withoutIdentity).toList();
     }
 
-    /** HELLO tells the server's version and the connection's id, which are its own business. */
+    /** HELLO tells the server's version and modules, and the connection's id, which are its own business. */
     private static String withoutIdentity(String heard) {
-        return heard.replaceAll("\\$\"version\", \\$\"[^\"]*\"", "version").replaceAll("\\$\"id\", :\\d+", "id");
+        return heard.replaceAll("\\$\"version\", \\$\"[^\"]*\"", "version")
+                .replaceAll("\\$\"id\", :\\d+", "id")
+                .replaceAll("\\$\"modules\", .*", "modules");
     }
 
     /** At least so many replies if they come in time, and all that come until there is a short silence. */

@@ -1,6 +1,5 @@
 package dev.rondo.compat.differential;
 
-import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.testkit.RedisServers;
@@ -10,6 +9,7 @@ import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -199,7 +199,7 @@ class ScriptedRepliesIT {
                 a> FAILOVER ABORT
                 a> BGSAVE junk
                 a> BGSAVE SCHEDULE junk
-                a> MODULE LIST
+                a> MODULE LIST extra
                 a> MODULE NOSUCH
                 a> MEMORY DOCTOR x
                 a> MEMORY PURGE

@@ -64,6 +64,10 @@ public enum SampleValues {
             .flatMap(Function.identity()));
 
     private static final String KEY = "{k}";
+    /** Fields of XINFO STREAM about the layout, and those that the installed Redis lacks. */
+    private static final String LEFT_OUT_OF_STREAMS =
+            Reference.REDIS.isInstalled() ? "radix-tree.*" : "(radix-tree|idmp|pids|iids).*";
+
     private static final String MAX_PENDING = "1000";
 
     @SuppressWarnings("ImmutableEnumChecker") // a list of lists that cannot be changed
@@ -143,7 +147,7 @@ public enum SampleValues {
         content.add(connection.command("XRANGE", key, "-", "+").toString());
         List<Reply> facts = connection.command("XINFO", "STREAM", key).asList();
         for (int i = 0; i < facts.size(); i += 2) {
-            if (!facts.get(i).asText().startsWith("radix-tree")) {
+            if (!facts.get(i).asText().matches(LEFT_OUT_OF_STREAMS)) {
                 content.add(facts.get(i).asText() + " = " + facts.get(i + 1));
             }
         }

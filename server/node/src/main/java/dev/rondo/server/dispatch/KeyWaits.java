@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import java.util.Arrays;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
@@ -21,6 +20,7 @@ import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;

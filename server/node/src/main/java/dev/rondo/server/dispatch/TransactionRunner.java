@@ -1,7 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.resp.MemoryBudget;
-import dev.rondo.server.commit.Effects;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Transaction;
 import dev.rondo.server.command.Arguments;
@@ -10,12 +8,14 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotUse;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.HashSet;
 import java.util.List;

@@ -71,7 +71,10 @@ class MalformedInputIT {
     @Test
     void anEndlessLengthIsRefused() {
         assertEquals(
-                List.of(Reply.error("ERR Protocol error: too big bulk count string").toString(), "closed"),
+                List.of(
+                        Reply.error("ERR Protocol error: too big bulk count string")
+                                .toString(),
+                        "closed"),
                 answersUntilClosed(SERVERS.rondo(), "*1\r\n$" + "1".repeat(70_000)));
     }
 

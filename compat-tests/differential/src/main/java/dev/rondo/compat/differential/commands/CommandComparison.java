@@ -2,12 +2,12 @@ package dev.rondo.compat.differential.commands;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.compat.differential.Model;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -19,43 +19,62 @@ public final class CommandComparison {
     private static final List<String> FIELDS =
             List.of("name", "arity", "flags", "first key", "last key", "step", "categories", "tips", "key specs");
 
-    /** Fields that changed in Redis 7.2, which Rondo follows. The installed redis-server may be 7.0. */
-    private static final Set<String> CHANGED_IN_7_2 = Set.of(
-            "acl|deluser tips",
-            "acl|save tips",
-            "acl|setuser tips",
-            "blmove flags",
-            "blpop flags",
-            "brpop flags",
-            "brpoplpush flags",
-            "bzpopmax flags",
-            "bzpopmin flags",
-            "client|setname tips",
-            "cluster|shards flags",
-            "cluster|slots flags",
-            "command|getkeys arity",
-            "command|getkeysandflags arity",
-            "config|resetstat tips",
-            "config|rewrite tips",
-            "latency|reset tips",
-            "msetnx tips",
-            "randomkey tips",
-            "scan tips",
-            "wait flags",
-            "zrank arity",
-            "zrevrank arity");
+    /** A full node accepts subscriptions, because the gateway must be able to renew those of its clients. */
+    private static final Map<String, String> OF_REDIS = Map.of("flags", "psubscribe ssubscribe subscribe");
+
+    /** The commands that an older Redis describes in another way than Redis 8.8, by field. */
+    private static final Map<String, String> OF_OLDER_REDIS = Map.of(
+            "arity",
+            "command|getkeys command|getkeysandflags zrank zrevrank",
+            "flags",
+            """
+            blmove blpop brpop brpoplpush bzpopmax bzpopmin wait waitaof
+            cluster|count-failure-reports cluster|info cluster|keyslot cluster|links cluster|myid
+            cluster|myshardid cluster|nodes cluster|replicas cluster|shards cluster|slaves cluster|slots
+            """,
+            "categories",
+            "wait waitaof",
+            "tips",
+            """
+            acl|deluser acl|save acl|setuser client|setname config|resetstat config|rewrite latency|reset
+            msetnx randomkey scan
+            """,
+            "key specs",
+            "sinterstore");
+
+    /** The same for Valkey 9.1. */
+    private static final Map<String, String> OF_VALKEY = Map.of(
+            "arity",
+            "cluster|replicate script|debug",
+            "flags",
+            """
+            exec multi select watch
+            client|caching client|getname client|getredir client|id client|no-evict client|no-touch
+            client|reply client|setinfo client|setname
+            cluster|count-failure-reports cluster|keyslot cluster|links cluster|replicas cluster|slaves
+            memory|malloc-stats memory|purge script|exists script|flush
+            """,
+            "tips",
+            "hpttl httl",
+            "key specs",
+            "hgetex hsetex");
 
     private final Map<String, Reply> model;
     private final Map<String, Reply> candidate;
     private final MissingCommands expected;
-    private final boolean isModelOlder;
+    private final Map<String, String> known;
 
     /** Compares two tables from {@link CommandTables}. */
-    public CommandComparison(Map<String, Reply> model, Map<String, Reply> candidate, MissingCommands expected) {
+    public CommandComparison(
+            Model kind, Map<String, Reply> model, Map<String, Reply> candidate, MissingCommands expected) {
         this.model = model;
         this.candidate = candidate;
         this.expected = expected;
-        this.isModelOlder = !model.containsKey("waitaof"); // new in 7.2
+        this.known = switch (kind) {
+            case OLDER_REDIS -> OF_OLDER_REDIS;
+            case REDIS -> OF_REDIS;
+            case VALKEY -> OF_VALKEY;
+        };
     }
 
     /** The names of the commands that both servers have. */
@@ -110,11 +129,15 @@ public final class CommandComparison {
             Object expected = field(i, model);
             Object actual = field(i, candidate);
             String subject = name + " " + FIELDS.get(i);
-            if (!expected.equals(actual) && !(isModelOlder && CHANGED_IN_7_2.contains(subject))) {
+            if (!expected.equals(actual) && !isKnown(name, FIELDS.get(i))) {
                 differences.add(subject + ": " + actual + " instead of " + expected);
             }
         }
         return differences;
+    }
+
+    private boolean isKnown(String name, String field) {
+        return List.of(known.getOrDefault(field, "").split("\\s+")).contains(name);
     }
 
     private static Object field(int index, Reply entry) {

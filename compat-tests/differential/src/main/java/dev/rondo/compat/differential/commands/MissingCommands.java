@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The commands of Redis 7.0 that Rondo lacks, each with the reason. The list must be exact: a missing command that is
- * not listed is an error, and so is a listed command that exists. The manual commands for clusters and replication are
- * not missing. They exist, and reply with an error that explains why they are refused.
+ * The commands of Redis and Valkey that Rondo lacks, each with the reason. The list must be exact: a missing command
+ * that is not listed is an error, and so is a listed command that exists. The manual commands for clusters and
+ * replication are not missing. They exist, and reply with an error that explains why they are refused.
  */
 public final class MissingCommands {
     private final Map<String, String> reasons = new LinkedHashMap<>();
@@ -23,9 +23,13 @@ public final class MissingCommands {
         return this;
     }
 
-    /** The list for Rondo. It is empty, because no command is missing. */
+    /** The list for Rondo. */
     public static MissingCommands ofRondo() {
-        return new MissingCommands();
+        return new MissingCommands()
+                .because(
+                        "vector sets",
+                        "VADD VCARD VDIM VEMB VGETATTR VINFO VISMEMBER VLINKS VRANDMEMBER VRANGE VREM VSETATTR VSIM")
+                .because("slots move by themselves", "cluster|syncslots trimslots");
     }
 
     /** Why a command is missing; empty if the command should exist. */

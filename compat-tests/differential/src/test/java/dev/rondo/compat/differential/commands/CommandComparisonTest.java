@@ -2,6 +2,7 @@ package dev.rondo.compat.differential.commands;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.compat.differential.Model;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ class CommandComparisonTest {
     }
 
     private static CommandComparison comparison(MissingCommands missing, Reply model, Reply candidate) {
-        return new CommandComparison(CommandTables.of(model), CommandTables.of(candidate), missing);
+        return new CommandComparison(Model.REDIS, CommandTables.of(model), CommandTables.of(candidate), missing);
     }
 
     private static List<String> differences(Reply model, Reply candidate) {

@@ -101,13 +101,18 @@ public final class ClusterCommands {
                         .tips("nondeterministic_output"),
                 sub("shards", 2, call -> topology(call).shards(call.reply()), Flag.LOADING)
                         .tips("nondeterministic_output"),
-                sub("nodes", 2, call -> topology(call).nodes(call.reply()), Flag.LOADING).tips("nondeterministic_output"),
+                sub("nodes", 2, call -> topology(call).nodes(call.reply()), Flag.LOADING)
+                        .tips("nondeterministic_output"),
                 sub("slot-stats", -4, statistics::reply, Flag.LOADING)
                         .tips("nondeterministic_output", "request_policy:all_shards"),
                 sub("info", 2, this::info, Flag.LOADING).tips("nondeterministic_output"),
                 sub("myid", 2, this::myId, Flag.LOADING),
-                sub("myshardid", 2, call -> call.reply()
-                                .bulk(topology(call).myShard().hex()), Flag.LOADING)
+                sub(
+                                "myshardid",
+                                2,
+                                call -> call.reply()
+                                        .bulk(topology(call).myShard().hex()),
+                                Flag.LOADING)
                         .tips("nondeterministic_output"),
                 sub("keyslot", 3, call -> call.reply().integer(KeySlot.of(call.argument(2))), Flag.LOADING),
                 sub("countkeysinslot", 3, this::countKeysInSlot),

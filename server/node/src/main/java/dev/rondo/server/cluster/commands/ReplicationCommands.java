@@ -150,12 +150,14 @@ public final class ReplicationCommands {
                 ? "commit-mode replica makes every write wait"
                 : "in this commit mode, every write already waits";
         return List.of(
-                command("wait", 3).flags(Flag.BLOCKING)
+                command("wait", 3)
+                        .flags(Flag.BLOCKING)
                         .acl(Category.CONNECTION)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .routing(Routing.unsupported("ERR WAIT does not work through the gateway; " + insteadOfWait))
                         .runs(this::await),
-                command("waitaof", 4).flags(Flag.BLOCKING)
+                command("waitaof", 4)
+                        .flags(Flag.BLOCKING)
                         .acl(Category.CONNECTION)
                         .tips("request_policy:all_shards", "response_policy:agg_min")
                         .routing(Routing.unsupported("ERR WAITAOF does not work through the gateway"))

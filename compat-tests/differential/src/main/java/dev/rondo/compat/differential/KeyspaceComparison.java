@@ -231,7 +231,7 @@ final class KeyspaceComparison {
     /**
      * Returns the command that reads a whole value, and the rule for comparing its replies.
      *
-     * @param isCopy whether the value may have travelled in the format of Redis 7.0
+     * @param isCopy whether the value has come from a file, a DUMP or a primary
      */
     private Aspect readerOf(String type, String key, boolean isCopy) {
         ReplyRule rule =
@@ -241,7 +241,9 @@ final class KeyspaceComparison {
                     // Before 7.2, a large ZADD lost the sign of minus zero while the set was still compact.
                     case "zset" -> ReplyRule.CLOSE_BUT_FOR_MINUS_ZERO;
                     case "stream" ->
-                        (expected, actual) -> StreamReplies.sameTo(isCopy ? Model.OLDER_REDIS : kind, expected, actual);
+                        (expected, actual) -> isCopy
+                                ? StreamReplies.sameCopy(kind, expected, actual)
+                                : StreamReplies.sameTo(kind, expected, actual);
                     case "string" -> KeyspaceComparison::sameOrCut;
                     default -> ReplyRule.EXACT;
                 };

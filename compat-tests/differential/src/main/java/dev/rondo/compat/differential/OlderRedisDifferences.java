@@ -64,7 +64,7 @@ final class OlderRedisDifferences {
     private static final Known SHORT_SCORES = new Known(
             "Redis 7.2 prints scores with as few digits as tell them apart, and rounds distances after multiplying",
             (command, model, candidate) -> command.name().matches("B?Z.*|GEO.*")
-                    && ReplyRule.sameTexts(model, candidate, Differences::isSameScore));
+                    && ReplyRule.sameTexts(model, candidate, OlderRedisDifferences::isSameScore));
 
     private static final Known MINUS_ZERO = new Known(
             "a skiplist keeps the sign of minus zero, and Redis 7.2 makes some sorted sets skiplists earlier",
@@ -205,7 +205,9 @@ final class OlderRedisDifferences {
         }
         return Reply.of(
                 reply.type(),
-                reply.asList().stream().map(Differences::withoutMinusZero).toList());
+                reply.asList().stream()
+                        .map(OlderRedisDifferences::withoutMinusZero)
+                        .toList());
     }
 
     /** Whether two texts are the same score, or the same distance except for the last decimal. */

@@ -2,6 +2,7 @@ package dev.rondo.compat.differential;
 
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +24,29 @@ final class StreamReplies {
             "iids-tracked",
             "iids-added",
             "iids-duplicates");
-    /** Fields that Redis 7.0 lacks, and the number of nodes, which DUMP can lower. */
-    private static final Set<String> SINCE_7_2 = Set.of("inactive", "active-time", "radix-tree-keys");
+
+    private static final Set<String> SINCE_7_2 = Set.of("inactive", "active-time");
+    /** The format of Redis 7.0 has no active times, DUMP leaves out empty nodes, and duplicates are not replicated. */
+    private static final Set<String> NOT_COPIED = Set.of("active-time", "radix-tree-keys", "iids-duplicates");
     /** Times are rounded to this. It is much longer than a run. */
     private static final double COARSE_MS = 100_000;
     /** Greater values are times of day, not durations. */
     private static final long MIN_TIME_OF_DAY_MS = 100_000_000_000L;
 
     private final boolean since72;
-    private final boolean isRedis8;
+    private final Set<String> ignored = new HashSet<>(Set.of("radix-tree-nodes"));
 
-    private StreamReplies(Model kind) {
+    private StreamReplies(Model kind, boolean isCopy) {
         since72 = kind != Model.OLDER_REDIS;
-        isRedis8 = kind == Model.REDIS;
+        if (!since72) {
+            ignored.addAll(SINCE_7_2);
+        }
+        if (kind != Model.REDIS) {
+            ignored.addAll(OF_REDIS_8);
+        }
+        if (isCopy) {
+            ignored.addAll(NOT_COPIED);
+        }
     }
 
     /** Whether the replies are equal except for slightly different times. */
@@ -45,8 +56,16 @@ final class StreamReplies {
 
     /** Like {@link #same}, but also ignores what this kind of server does not know. */
     static boolean sameTo(Model kind, Reply model, Reply candidate) {
-        StreamReplies common = new StreamReplies(kind);
-        return common.normal(model).equals(common.normal(candidate));
+        return new StreamReplies(kind, false).match(model, candidate);
+    }
+
+    /** Like {@link #sameTo}, for a stream that has come from a file, a DUMP or a primary. */
+    static boolean sameCopy(Model kind, Reply model, Reply candidate) {
+        return new StreamReplies(kind, true).match(model, candidate);
+    }
+
+    private boolean match(Reply model, Reply candidate) {
+        return normal(model).equals(normal(candidate));
     }
 
     private String normal(Reply reply) {
@@ -57,9 +76,7 @@ final class StreamReplies {
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < items.size(); i++) {
             String field = isFieldAt(items, i) ? items.get(i).asText() : "";
-            if (!since72 && (SINCE_7_2.contains(field) || isCountOfConsumers(items, i))) {
-                i++;
-            } else if (field.equals("radix-tree-nodes") || !isRedis8 && OF_REDIS_8.contains(field)) {
+            if (ignored.contains(field) || !since72 && isCountOfConsumers(items, i)) {
                 i++;
             } else if (TIMES.contains(field)) {
                 parts.add(field + coarse(items.get(++i)));

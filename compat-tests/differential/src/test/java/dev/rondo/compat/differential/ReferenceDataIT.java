@@ -89,9 +89,9 @@ class ReferenceDataIT {
     }
 
     private void moveInAndOut(Reference reference, String dialect) throws IOException {
-        RandomWrites writes = new RandomWrites(
-                familiesOf(reference), command -> command.toString().matches("(?is).*(flush|swapdb).*"));
         ServerProcess source = startSource(reference);
+        RandomWrites writes = new RandomWrites(Families.of(Model.at(source.port())), command -> command.toString()
+                .matches("(?is).*(flush|swapdb).*"));
         ServerProcess model =
                 own(reference.start("--hz", "500")); // in a few cases, a replica of Redis differs from its primary
         ServerProcess rondo = own(RondoNodes.plain());
@@ -119,16 +119,6 @@ class ReferenceDataIT {
         manual(rondo).replacing("valkey-9", dialect).run("Go back to Redis");
         assertEqual(own(reference.start("--dir", folder.toString(), "--sanitize-dump-payload", "yes")), rondo);
         feed(writes, rondo, model);
-    }
-
-    private static List<CommandFamily> familiesOf(Reference reference) {
-        List<CommandFamily> families = new ArrayList<>(Families.all());
-        families.add(NewerKeyFamilies.ofBoth());
-        families.addAll(
-                reference == Reference.REDIS
-                        ? List.of(NewerKeyFamilies.ofRedis(), Redis8StreamFamily.streams(), ArrayFamily.arrays())
-                        : List.of(NewerKeyFamilies.ofValkey()));
-        return families;
     }
 
     private ManualPage manual(ServerProcess rondo) throws IOException {

@@ -42,7 +42,11 @@ public enum Reference {
         return program != null;
     }
 
-    /** @throws IllegalStateException if the server is not installed */
+    /**
+     * The path of the server's executable.
+     *
+     * @throws IllegalStateException if the server is not installed
+     */
     public Path program() {
         if (program == null) {
             throw new IllegalStateException(title + " is not on the PATH. ./rondo references installs it.");

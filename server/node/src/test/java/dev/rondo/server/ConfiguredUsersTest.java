@@ -211,7 +211,6 @@ class ConfiguredUsersTest {
                         + ", line 2: user alice ...: Duplicate user found. A user can only be defined"
                         + " once in config files",
                 failure(configuration("user alice on", "user alice off")));
-        assertTrue(failure(configuration("rename-command CONFIG \"\"")).contains("take a command away from a user"));
     }
 
     private static String failure(Path file) {

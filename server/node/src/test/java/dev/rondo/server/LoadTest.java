@@ -2,10 +2,12 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -285,5 +287,49 @@ class LoadTest {
             keys.addAll((List<?>) page.get(1));
         } while (!cursor.equals("0"));
         return keys;
+    }
+
+    @Test
+    void aNodeWithSlotsRefusesShutdownSafe() {
+        assertEquals(error("Errors trying to SHUTDOWN. Check logs."), client.call("SHUTDOWN", "SAFE"));
+        assertEquals("PONG", client.call("PING"));
+    }
+
+    /** The byte fuzzer has no node, so it can't reach these parsers. */
+    @Test
+    void damagedOptionsAreNoInternalErrors() {
+        List<String> hostile = List.of(
+                "",
+                "-1",
+                "0",
+                "16384",
+                "2147483647",
+                "9223372036854775807",
+                "nan",
+                "{[*",
+                "\0",
+                "0-{a}-99999999999999");
+        for (String valid : List.of(
+                "CLIENT LIST TYPE normal ID 1 2 NOT-ID 3 MAXAGE 1 IDLE 1 DB 0 FLAGS N NOT-CAPA r IP a USER default",
+                "CLUSTERSCAN 0-{a}-0 MATCH {a}* COUNT 1 TYPE string SLOT 15495",
+                "CLUSTER FLUSHSLOT 1 SYNC",
+                "CLUSTER SLOT-STATS ORDERBY key-count LIMIT 1 ASC",
+                "HOTKEYS START METRICS 1 CPU COUNT 1 DURATION 1 SAMPLE 1 SLOTS 1 1")) {
+            String[] words = valid.split(" ", -1);
+            for (int at = 1; at < words.length; at++) {
+                assertNoFault(Arrays.copyOf(words, at));
+                for (String word : hostile) {
+                    String[] damaged = words.clone();
+                    damaged[at] = word;
+                    assertNoFault(damaged);
+                }
+            }
+        }
+    }
+
+    private static void assertNoFault(String... request) {
+        String reply = String.valueOf(client.call(request));
+        assertFalse(reply.contains("internal error") || reply.contains("OOM"), List.of(request) + ": " + reply);
+        hotKeys("STOP");
     }
 }

@@ -79,6 +79,8 @@ class RelayTest {
                 "replica-port " + own.replica,
                 "sentinel-port " + own.sentinel,
                 "sentinel-password '" + (own.hasSentinelPassword ? SENTINEL_PASSWORD : "") + "'",
+                "rename-command LOLWUT art",
+                "unixsocket " + folder.resolve(port + ".sock"),
                 "tls-port " + own.tls,
                 "tls-cert-file " + authority.file("server.crt"),
                 "tls-key-file " + authority.file("server.key"),
@@ -192,6 +194,28 @@ class RelayTest {
                 client.call("AUTH", PASSWORD);
             }
         });
+    }
+
+    @Test
+    void aCertificateLogsARelayedClientIn() {
+        WireClient local = connect(portsOf(replica).replica);
+        WireClient direct = connect(primary.port());
+        assertEquals("OK", direct.call("ACL", "SETUSER", "server", "on", "+acl", "+lolwut"));
+        assertEquals("OK", local.call("CONFIG", "SET", "tls-auth-clients-user", "CN"));
+        try (WireClient client = new WireClient(portsOf(replica).tls, authority.client("server"))) {
+            assertInstanceOf(String.class, client.call("ART"), "both nodes decode the first request");
+            assertError("ERR unknown command", client.call("LOLWUT"));
+            assertEquals("server", client.call("ACL", "WHOAMI"));
+            assertHas(client.address(), direct.call("CLIENT", "LIST", "USER", "server"));
+        } finally {
+            local.call("CONFIG", "SET", "tls-auth-clients-user", "off");
+        }
+    }
+
+    @Test
+    void theUnixSocketOfAReplicaLeadsToThePrimary() throws IOException {
+        Path socket = folder.resolve(replica.port() + ".sock");
+        assertHas("tcp_port:" + primary.port(), AdoptedServerTest.ask(socket, "AUTH " + PASSWORD + "\nINFO server\n"));
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.rondo.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,6 +9,7 @@ import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.tls.TestAuthority;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -185,6 +187,23 @@ class ReplicaOfTest {
             try (WireClient asked = WireClient.to(server.port())) {
                 await(asked, "LRANGE k 0 -1", "[a, b, c]");
             }
+        }
+    }
+
+    @Test
+    void theDirectiveAppliesFromTheStartAndFollowsTheCommand() throws IOException {
+        Path file = Files.writeString(folder.resolve("redis.conf"), "slaveof 127.0.0.1 " + source.port());
+        try (PlainNode replica = PlainNode.withFile(file)) {
+            WireClient asked = replica.connect();
+            assertHas("READONLY", asked.call("SET", "k", "own"));
+            source.fullSync();
+            source.send("SET k v");
+            await(asked, "GET k", "v");
+            assertEquals("OK", asked.call("CONFIG", "REWRITE"));
+            assertHas("replicaof 127.0.0.1 " + source.port(), Files.readString(file));
+            asked.call("REPLICAOF", "NO", "ONE");
+            assertEquals("OK", asked.call("CONFIG", "REWRITE"));
+            assertFalse(Files.readString(file).contains("replicaof"));
         }
     }
 }

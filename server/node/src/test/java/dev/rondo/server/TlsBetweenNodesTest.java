@@ -214,6 +214,13 @@ class TlsBetweenNodesTest {
 
             assertEquals("OK", client.call("CONFIG", "SET", "tls-auth-clients", "no"));
             assertTrue(ping(port, node, "").endsWith("+PONG\r\n"));
+
+            assertEquals("OK", client.call("ACL", "SETUSER", "node", "on", "+@all"));
+            assertEquals(
+                    "OK", client.call("CONFIG", "SET", "tls-auth-clients", "optional", "tls-auth-clients-user", "CN"));
+            assertEquals("OK", client.call("ACL", "SETUSER", "default", "-ping"));
+            String answer = ping(port, node, "");
+            assertTrue(answer.contains("NOPERM User default"), answer);
         }
     }
 

@@ -4,19 +4,25 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.RedisServers;
+import dev.rondo.compat.testkit.Reference;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.config.Config;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -124,5 +130,35 @@ class StockFileIT {
             assertEquals(1, node.awaitExit(Duration.ofSeconds(60)));
             assertTrue(node.output().contains("rondo: cannot listen on 127.0.0.1:" + taken.port()), node::output);
         }
+    }
+
+    @Test
+    void aFileThatRedisHasRewrittenIsUnderstood() throws Exception {
+        readRewritten(RedisServers.program());
+    }
+
+    @Test
+    @Tag("valkey")
+    void aFileThatValkeyHasRewrittenIsUnderstood() throws Exception {
+        readRewritten(Reference.VALKEY.program());
+    }
+
+    /** CONFIG REWRITE writes a default value only in place of a line. So the file gets a line for each directive. */
+    private static void readRewritten(Path program) throws Exception {
+        Path file = Files.write(
+                folder.resolve("rewritten.conf"),
+                List.of("replicaof 127.0.0.1 1", "rename-command KEYS list", "unixsocket s"));
+        try (ServerProcess server = RedisServers.withFile(program, file)) {
+            List<Reply> all = server.ask("CONFIG", "GET", "*").items();
+            List<String> names = IntStream.range(0, all.size() / 2)
+                    .mapToObj(i -> all.get(2 * i).asText())
+                    .toList();
+            assertEquals(
+                    List.of(),
+                    names.stream().filter(name -> Config.find(name) == null).toList());
+            Files.write(file, names.stream().map(name -> name + " \"\"").toList(), StandardOpenOption.APPEND);
+            assertEquals(Reply.status("OK"), server.ask("CONFIG", "REWRITE"));
+        }
+        assertEquals("127.0.0.1 1", new Config().read(file).get(Config.REPLICA_OF));
     }
 }

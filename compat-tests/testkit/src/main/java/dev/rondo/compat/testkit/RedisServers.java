@@ -31,7 +31,7 @@ public final class RedisServers {
 
     /** Like {@link #plain}, with another program, such as valkey-server. */
     public static ServerProcess plainOf(Path program, String... directives) {
-        return launch(program, directives).awaitPong();
+        return launch(List.of(program.toString()), directives).awaitPong();
     }
 
     /** Starts a Redis Cluster of one node that owns all slots. It keeps serving if some slots are removed. */
@@ -54,10 +54,16 @@ public final class RedisServers {
         return server;
     }
 
-    private static ServerProcess launch(Path program, String... directives) {
+    /** Starts a server with a configuration file. */
+    public static ServerProcess withFile(Path program, Path file) {
+        return launch(List.of(program.toString(), file.toString())).awaitPong();
+    }
+
+    private static ServerProcess launch(List<String> program, String... directives) {
         int port = FreePorts.takeOne();
         Path folder = ServerProcess.newFolder("redis-" + port);
-        List<String> command = new ArrayList<>(List.of(program.toString(), "--port", Integer.toString(port)));
+        List<String> command = new ArrayList<>(program);
+        command.addAll(List.of("--port", Integer.toString(port)));
         command.addAll(List.of("--bind", "127.0.0.1", "--save", "", "--appendonly", "no", "--dir", folder.toString()));
         command.addAll(List.of(directives));
         return new ServerProcess("redis-server", port, folder, command).launch();

@@ -98,6 +98,7 @@ public final class CommandStats {
         public long hits;
         public long misses;
         public long expired;
+        public long expiredParts;
         public long evicted;
         public long errorReplies;
         public long lazilyFreed;
@@ -176,6 +177,7 @@ public final class CommandStats {
             hits = 0;
             misses = 0;
             expired = 0;
+            expiredParts = 0;
             evicted = 0;
             errorReplies = 0;
             lazilyFreed = 0;

@@ -22,8 +22,14 @@ public final class CommandTable {
     private final @Nullable CommandSpec[] index = new CommandSpec[INDEX_SIZE];
     private final byte[][] names = new byte[INDEX_SIZE][];
     private final List<RedisModule> modules;
+    private final RenamedCommands renamed;
 
     public CommandTable(Collection<CommandSpec> commands) {
+        this(commands, RenamedCommands.NONE);
+    }
+
+    public CommandTable(Collection<CommandSpec> commands, RenamedCommands renamed) {
+        this.renamed = renamed;
         modules = commands.stream()
                 .flatMap(spec -> Stream.ofNullable(spec.module()))
                 .distinct()
@@ -102,6 +108,11 @@ public final class CommandTable {
     /** The commands, without subcommands. */
     public Collection<CommandSpec> commands() {
         return byName.values();
+    }
+
+    /** The names that clients must use. All other methods know only the real ones. */
+    public RenamedCommands renamed() {
+        return renamed;
     }
 
     /** The modules that have commands in this table. */

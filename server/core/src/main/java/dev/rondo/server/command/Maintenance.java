@@ -87,6 +87,7 @@ public final class Maintenance {
      */
     public void removedParts(Slot home, Entry entry, EventClass of, String event, List<byte[]> parts, byte[][] effect) {
         call.addMaintenance(home, entry, effect);
+        call.stats().expiredParts += parts.size();
         home.changed(entry);
         call.event(of, event, home, entry, parts);
         if (((Value) entry.value()).isEmpty()) {

@@ -39,6 +39,9 @@ public final class RdbFileReader {
             return false;
         }
 
+        /** Valkey was still importing these slots, so the file has only a part of their keys. */
+        default void importingSlots(int first, int last) {}
+
         /**
          * A key.
          *
@@ -51,6 +54,7 @@ public final class RdbFileReader {
     private static final Logger LOG = LoggerFactory.getLogger(RdbFileReader.class);
     private static final Pattern HEADER = Pattern.compile("(?:REDIS(\\d)|VALKEY)(\\d{3})");
     private static final int HEADER_BYTES = 9;
+    private static final int SLOTS = 16_384;
     private static final int CHECKSUM_BYTES = Long.BYTES;
     /** The first version with a checksum at the end. */
     private static final int FIRST_WITH_CHECKSUM = 5;
@@ -70,6 +74,7 @@ public final class RdbFileReader {
     private final RdbValue.Decoder types;
     private final Visitor visitor;
     private final boolean mayHaveMore;
+
     private long emptyKeys;
 
     private RdbFileReader(FileContent content, RdbValue.Decoder types, Visitor visitor, boolean mayHaveMore) {
@@ -110,6 +115,7 @@ public final class RdbFileReader {
             if (reader.emptyKeys > 0) { // old versions of Redis wrote them, and newer ones skip them too
                 LOG.warn("Keys of an RDB file that were skipped because they are empty: {}", reader.emptyKeys);
             }
+
             return reader.offset();
         } catch (RdbFormatException e) {
             throw new RdbFormatException(e.getMessage() + " (before offset " + reader.offset() + ")", e);
@@ -162,7 +168,13 @@ public final class RdbFileReader {
                 }
                 case RdbOpcode.EARLY_FUNCTION ->
                     throw new RdbFormatException("a function library in the format before Redis 7.0");
-                case RdbOpcode.KEY_METADATA -> skipMetadata(in, visitor::skips);
+                case RdbOpcode.KEY_METADATA -> {
+                    if (in.isOfValkey()) { // where the opcode is SLOT_IMPORT
+                        readSlotImport();
+                    } else {
+                        skipMetadata(in, visitor::skips);
+                    }
+                }
                 case RdbOpcode.MODULE_AUX -> skipModuleAux();
                 default -> {
                     readKey(opcode, expireAtMs);
@@ -190,6 +202,18 @@ public final class RdbFileReader {
             emptyKeys++;
         } else {
             visitor.key(key, value, expireAtMs);
+        }
+    }
+
+    private void readSlotImport() throws RdbFormatException {
+        in.readStringBytes(); // the name of the migration
+        for (int ranges = in.readCount(); ranges > 0; ranges--) {
+            long first = in.readLength();
+            long last = in.readLength();
+            if (first < 0 || first > last || last >= SLOTS) {
+                throw new RdbFormatException("an import of the slots " + first + " to " + last);
+            }
+            visitor.importingSlots((int) first, (int) last);
         }
     }
 
@@ -249,10 +273,7 @@ public final class RdbFileReader {
      * is a number with its name and flags, and then a value.
      */
     static void skipMetadata(RdbReader in, Predicate<String> skips) throws RdbFormatException {
-        if (in.isOfValkey()) { // where the opcode is SLOT_IMPORT
-            throw new RdbFormatException("slots that another node was still sending to this one;"
-                    + " save the file again after the end of the migration");
-        }
+
         for (int left = in.readCount(); left > 0; left--) {
             long bits = in.readLittleEndian(Integer.BYTES);
             String kind =

@@ -299,6 +299,7 @@ final class NodeAssembly {
             new ClusterAddress(next, addresses).checkBus();
         }
         ConfiguredTls.check(next);
+        next.renames().of(node().commands().commands());
         new ConfiguredUsers(next, new Users(), node().access().rules()).load();
     }
 
@@ -352,9 +353,11 @@ final class NodeAssembly {
                 () -> stopSequence.stopNow());
     }
 
-    private Node newNode(Databases databases, NodeParts parts, Users users, Clients clients, Observers observers) {
+    private Node newNode(Databases databases, NodeParts parts, Users users, Clients clients, Observers observers)
+            throws StartException {
         CommitMode commitMode = hooks.commits().apply(commitMode());
-        CommandTable table = new CommandTable(commands(parts));
+        List<CommandSpec> commands = commands(parts);
+        CommandTable table = new CommandTable(commands, config.renames().of(commands));
         AccessControl access = new AccessControl(users, table, config);
         clients.whenOpened(access::logInByCertificate);
         return new Node(

@@ -15,7 +15,8 @@ import java.util.List;
 /** Refuses configurations with which a node can't work, when it starts and when the configuration changes. */
 final class StartChecks {
     private static final String NOT_IN_CLUSTER =
-            "save: a cluster node does not load snapshots; leave it out, and keep the data on disk with appendonly yes";
+            "save: a cluster node does not load snapshots; keep the data on disk with appendonly yes,"
+                    + " or run a single server with cluster-enabled no";
 
     private static final String HAS_OWN_LOG = "a replicated server keeps its data in a log of its own";
 
@@ -32,6 +33,10 @@ final class StartChecks {
             checkMemory(config);
         } catch (ConfigException e) {
             throw new StartException(e);
+        }
+        if (!config.get(Config.REPLICA_OF).isEmpty() && config.form() != Form.SINGLE) {
+            throw new StartException("replicaof: only a single server has it (cluster-enabled no, without join);"
+                    + " a replicated server takes the command REPLICAOF, and a sharded cluster rondo import");
         }
         checkCommits(config);
         checkStorage(config);
@@ -77,7 +82,11 @@ final class StartChecks {
         if (config.form() != Form.SHARDED) {
             return;
         }
-        if (!config.isGiven(Config.SAVE)) {
+        boolean hasLog = config.get(Config.APPEND_ONLY) || ConfiguredCommits.isRaft(config);
+        if (hasLog && config.isGiven(Config.SAVE) && config.savesKeys()) {
+            config.effectless().add(Config.SAVE.name());
+        }
+        if (hasLog || !config.isGiven(Config.SAVE)) {
             config.correct(Config.SAVE, SavePoints.NONE);
         }
         try {

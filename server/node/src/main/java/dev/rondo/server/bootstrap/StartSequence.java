@@ -15,6 +15,7 @@ import dev.rondo.server.dispatch.AofReplayer;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.psync.Following;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,6 +89,8 @@ final class StartSequence {
             }
         }
         liveConfig.start();
+        listener.rename(node.commands().renamed());
+        BindAddresses.unixSocket(config).ifPresent(listener::alsoOn);
         try {
             if (monitoring != null) {
                 monitoring.open(addresses.all(), config.get(Config.METRICS_PORT));
@@ -153,5 +156,6 @@ final class StartSequence {
         }
         node.scripts().functions().announceTo(libraryLog);
         config.whenChanged(storage::follow);
+        Following.beginAsConfigured(config, node.databases());
     }
 }

@@ -90,6 +90,7 @@ public final class ClientLine {
         ClientCache cache = client.cache();
         flags.append(cache == null ? "" : cache.flags());
         flag(flags, client.transaction().isMarkedTouched(), 'd');
+        flag(flags, client.connection().usesUnixSocket(), 'U');
         flag(flags, client.isReadOnly(), 'r');
         flag(flags, client.isNoEvict(), 'e');
         flag(flags, client.isNoTouch(), 'T');

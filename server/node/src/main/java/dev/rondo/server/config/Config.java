@@ -10,6 +10,7 @@ import static dev.rondo.server.config.ValueParsers.folder;
 import static dev.rondo.server.config.ValueParsers.fraction;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.integerWithin;
+import static dev.rondo.server.config.ValueParsers.octal;
 import static dev.rondo.server.config.ValueParsers.string;
 import static dev.rondo.server.config.ValueParsers.withSynonym;
 import static dev.rondo.server.config.ValueParsers.words;
@@ -83,9 +84,20 @@ public final class Config {
     /** The file for the log; empty = standard output. */
     public static final Directive<String> LOG_FILE = add(atStart("logfile", "", string()));
 
-    /** {@code text}, or {@code json} for one object in each line. */
+    /** {@code text}, {@code logfmt}, or {@code json} for one object in each line. */
     public static final Directive<String> LOG_FORMAT =
-            add(atStart("log-format", "text", withSynonym(choice("text", "json"), "legacy", "text")));
+            add(atStart("log-format", "text", withSynonym(choice("text", "logfmt", "json"), "legacy", "text")));
+    /** Also send the log to the syslog of this machine. */
+    public static final Directive<Boolean> SYSLOG_ENABLED = add(atStart("syslog-enabled", false, yesNo()));
+    /** The program's name in the syslog. */
+    public static final Directive<String> SYSLOG_IDENT = add(atStart("syslog-ident", "redis", string()));
+    /** {@code user}, or {@code local0} to {@code local7}. */
+    public static final Directive<String> SYSLOG_FACILITY = add(atStart(
+            "syslog-facility",
+            "local0",
+            choice("user", "local0", "local1", "local2", "local3", "local4", "local5", "local6", "local7")));
+    /** Keep the names of keys out of the log. */
+    public static final Directive<Boolean> HIDE_USER_DATA = add(ofNode("hide-user-data-from-log", false, yesNo()));
 
     /** {@code debug}, {@code verbose}, {@code notice}, {@code warning} or {@code nothing}. */
     public static final Directive<String> LOG_LEVEL =
@@ -113,10 +125,19 @@ public final class Config {
 
     /** The addresses to listen on. */
     public static final Directive<List<String>> BIND = add(atStart("bind", List.of("127.0.0.1"), words()));
+    /** The path of a Unix socket for clients, relative to {@code dir}; empty = none. */
+    public static final Directive<String> UNIX_SOCKET = add(atStart("unixsocket", "", string()));
+    /** The permissions of that socket, in octal; 0 = as the umask says. */
+    public static final Directive<Integer> UNIX_SOCKET_PERM = add(atStart("unixsocketperm", 0, octal(0777)));
+    /** The group of that socket; empty = that of the process. */
+    public static final Directive<String> UNIX_SOCKET_GROUP = add(atStart("unixsocketgroup", "", string()));
     /** Connections that may wait to be accepted. */
     public static final Directive<Integer> TCP_BACKLOG = add(atStart("tcp-backlog", 511, integer(0, MOST)));
     /** Idle seconds before TCP probes a client; 0 = never. */
     public static final Directive<Integer> TCP_KEEPALIVE = add(live("tcp-keepalive", 300, integer(0, MOST)));
+    /** Host and port of a server that a single server follows. REPLICAOF changes it. */
+    public static final Directive<String> REPLICA_OF =
+            add(atStart("replicaof", "", new SourceAddress()).alias("slaveof"));
     /** Seconds of silence that end the link to the source of REPLICAOF, or to a Redis replica. */
     public static final Directive<Integer> REPL_TIMEOUT = add(live("repl-timeout", 60, integer(1, Integer.MAX_VALUE)));
     /** Seconds between two pings to a Redis replica. */
@@ -332,6 +353,17 @@ public final class Config {
 
     /** The address that clients are sent to; empty = from {@code bind}. */
     public static final Directive<String> ANNOUNCE_IP = add(atStart("cluster-announce-ip", "", string()));
+    /** Clients are sent here instead, if that address is no IPv6 address. */
+    public static final Directive<String> ANNOUNCE_CLIENT_IPV4 =
+            add(atStart("cluster-announce-client-ipv4", "", string()));
+    /** Clients are sent here instead, if that address is an IPv6 address. */
+    public static final Directive<String> ANNOUNCE_CLIENT_IPV6 =
+            add(atStart("cluster-announce-client-ipv6", "", string()));
+    /** The host name of this node. */
+    public static final Directive<String> ANNOUNCE_HOSTNAME = add(atStart("cluster-announce-hostname", "", string()));
+    /** Whether clients are sent to this node's {@code ip} or {@code hostname}. */
+    public static final Directive<String> ENDPOINT_TYPE =
+            add(atStart("cluster-preferred-endpoint-type", "ip", choice("ip", "hostname")));
     /** The announced {@code port}; 0 = the real one. */
     public static final Directive<Integer> ANNOUNCE_PORT = add(atStart("cluster-announce-port", 0, integer(0, 65_535)));
     /** The announced {@code tls-port}; 0 = the real one. */
@@ -563,6 +595,7 @@ public final class Config {
     private final Object tlsLock = new Object(); // held during a change of TLS, before the lock of this object
     private volatile Preparation tls = draft -> () -> {};
     private final UserLines users = new UserLines();
+    private final RenameLines renames = new RenameLines();
     private final Secrets secrets = new Secrets(this);
     private final Set<String> effectless = new LinkedHashSet<>();
     private final Set<Directive<?>> given = new HashSet<>(); // set at start
@@ -656,6 +689,10 @@ public final class Config {
      */
     public Config set(String name, String value) throws ConfigException {
         Directive<?> directive = find(name);
+        if (name.equalsIgnoreCase(RenameLines.NAME)) {
+            renames.add(value);
+            return this;
+        }
         if (directive == null && ModuleLines.includes(name)) {
             effectless.addAll(ModuleLines.ignoredParts(name, value));
             return this;
@@ -826,6 +863,10 @@ public final class Config {
 
     public UserLines users() {
         return users;
+    }
+
+    public RenameLines renames() {
+        return renames;
     }
 
     /** The secrets that come from outside the configuration. */

@@ -74,6 +74,7 @@ final class ConfigFile {
                 || name.isEmpty()
                 || name.equals(USER)
                 || name.equals(INCLUDE)
+                || name.equals(RenameLines.NAME)
                 || ModuleLines.includes(name);
         lines.add(isKnown ? line : "# ??? " + line);
     }

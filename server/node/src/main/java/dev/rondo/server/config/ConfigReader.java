@@ -29,9 +29,6 @@ public final class ConfigReader {
             "events-per-io-thread");
     /** Directives of redis-server that Rondo refuses, with the reasons. */
     private static final Map<String, String> REFUSED = Map.of(
-            "rename-command",
-            "commands keep their names here; take a command away from a user instead, with a rule such as -config in"
-                    + " a line 'user default ...'",
             "sentinel",
             "a Rondo cluster replaces dead nodes by itself; leave it out, and name other nodes with join"
                     + " (for clients of Sentinel, see sentinel-port)");
@@ -118,7 +115,7 @@ public final class ConfigReader {
         }
         end++;
         Directive<?> directive = Config.find(name.substring(2));
-        if (directive != null && directive.takesSeveralWords()) {
+        if (name.equalsIgnoreCase("--" + RenameLines.NAME) || directive != null && directive.takesSeveralWords()) {
             while (end < words.size() && !isOption(words.get(end))) {
                 end++;
             }
@@ -205,7 +202,8 @@ public final class ConfigReader {
         if (directive != null && directive.isSecret() && words.length > 1) {
             return words[0] + " ...";
         }
-        return words[0].equalsIgnoreCase("user") && words.length > 2 ? "user " + words[1] + " ..." : line.strip();
+        boolean hasSecrets = words[0].equalsIgnoreCase("user") || words[0].equalsIgnoreCase(RenameLines.NAME);
+        return hasSecrets && words.length > 2 ? words[0] + " " + words[1] + " ..." : line.strip();
     }
 
     private void take(ConfigLine line, @Nullable Directive<?> directive) throws ConfigException {

@@ -7,7 +7,6 @@ import static dev.rondo.server.config.ValueParsers.choice;
 import static dev.rondo.server.config.ValueParsers.choices;
 import static dev.rondo.server.config.ValueParsers.count;
 import static dev.rondo.server.config.ValueParsers.integer;
-import static dev.rondo.server.config.ValueParsers.octal;
 import static dev.rondo.server.config.ValueParsers.string;
 import static dev.rondo.server.config.ValueParsers.withSynonym;
 import static dev.rondo.server.config.ValueParsers.words;
@@ -23,20 +22,15 @@ import java.util.List;
  * directives that they ask for.
  *
  * <ul>
- *   <li>Directives that only tune something have no effect, if Rondo does it in another way or not at all.
- *   <li>Directives that promise something that Rondo does not do are fixed. Other values are refused with a reason that
- *       says what to do instead.
+ *   <li>A directive has no effect if ignoring it can't harm data or security.
+ *   <li>The others are fixed. Any other value is refused with a reason that says what to do instead.
  * </ul>
  */
 final class StockDirectives {
     private static final int MOST = Integer.MAX_VALUE;
 
-    private static final String OWN_CLUSTER =
-            "leave it out; name other nodes with join, or follow a Redis with the command REPLICAOF";
     private static final String ALWAYS_ORDERLY =
             "a node that is told to stop always hands over its slots first; leave it out, and see leave-timeout";
-    private static final String ONE_ADDRESS =
-            "Rondo announces one address; leave it out, and name it with cluster-announce-ip";
 
     private StockDirectives() {}
 
@@ -58,23 +52,6 @@ final class StockDirectives {
 
     private static List<Directive<?>> process() {
         return List.of(
-                fixed("syslog-enabled", false, yesNo(), "Rondo writes no syslog; leave it out, and see logfile")
-                        .with(Trait.IMMUTABLE),
-                withoutEffect("syslog-ident", "redis", string()).with(Trait.IMMUTABLE),
-                withoutEffect(
-                                "syslog-facility",
-                                "local0",
-                                choice(
-                                        "user", "local0", "local1", "local2", "local3", "local4", "local5", "local6",
-                                        "local7"))
-                        .with(Trait.IMMUTABLE),
-                fixed(
-                                "unixsocket",
-                                "",
-                                string(),
-                                "Rondo listens on TCP only; leave it out, and have clients connect to 127.0.0.1")
-                        .with(Trait.IMMUTABLE),
-                withoutEffect("unixsocketperm", 0, octal(0777)).with(Trait.IMMUTABLE),
                 fixed("socket-mark-id", 0L, count(0), "Rondo does not mark its connections; leave it out")
                         .with(Trait.IMMUTABLE),
                 fixed("bind-source-addr", "", string(), "the bus uses the first address of bind; leave it out"),
@@ -162,15 +139,7 @@ final class StockDirectives {
 
     private static List<Directive<?>> replication() {
         return List.of(
-                fixed("replicaof", "", words(words -> words.length == 2, "wrong number of arguments"), OWN_CLUSTER)
-                        .alias("slaveof")
-                        .with(Trait.IMMUTABLE),
-                fixed(
-                                "replica-read-only",
-                                true,
-                                yesNo(),
-                                "writes always go to the slot's primary, and clients are sent there; leave it out")
-                        .alias("slave-read-only"),
+                withoutEffect("replica-read-only", true, yesNo()).alias("slave-read-only"),
                 withoutEffect("replica-serve-stale-data", true, yesNo()).alias("slave-serve-stale-data"),
                 withoutEffect("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"),
                 withoutEffect("replica-lazy-flush", false, yesNo()).alias("slave-lazy-flush"),
@@ -198,23 +167,13 @@ final class StockDirectives {
 
     private static List<Directive<?>> cluster() {
         return List.of(
-                fixed(
-                        "cluster-require-full-coverage",
-                        false,
-                        yesNo(),
-                        "a node always serves the slots that it has, also when others are gone; set it to no"),
+                withoutEffect("cluster-require-full-coverage", false, yesNo()),
                 fixed(
                                 "cluster-replica-no-failover",
                                 false,
                                 yesNo(),
                                 "replicas always take over by themselves; leave it out")
                         .alias("cluster-slave-no-failover"),
-                fixed("cluster-announce-hostname", "", string(), ONE_ADDRESS),
-                fixed(
-                        "cluster-preferred-endpoint-type",
-                        "ip",
-                        choice("ip", "hostname", "unknown-endpoint"),
-                        ONE_ADDRESS),
                 withoutEffect("cluster-announce-human-nodename", "", string()),
                 withoutEffect("cluster-config-file", "nodes.conf", string()).with(Trait.IMMUTABLE),
                 withoutEffect("cluster-ping-interval", 0L, count(0)).with(Trait.HIDDEN),
@@ -252,7 +211,6 @@ final class StockDirectives {
                 withoutEffect("cluster-slot-migration-sync-buffer-drain-timeout", 60_000L, count(0))
                         .with(Trait.HIDDEN),
                 withoutEffect("cluster-slot-migration-write-pause-timeout", 10_000L, count(0)),
-                withoutEffect("hide-user-data-from-log", false, yesNo()),
                 withoutEffect("key-memory-histograms", false, yesNo()),
                 withoutEffect("lazyexpire-nested-arbitrary-keys", true, yesNo()).with(Trait.HIDDEN),
                 withoutEffect("lookahead", 16, integer(1, MOST)),
@@ -266,9 +224,6 @@ final class StockDirectives {
 
     private static List<Directive<?>> ofValkey() {
         return List.of(
-                fixed("cluster-announce-client-ipv4", "", string(), ONE_ADDRESS),
-                fixed("cluster-announce-client-ipv6", "", string(), ONE_ADDRESS),
-                fixed("rdma-port", 0, integer(0, 65_535), "Rondo listens on TCP only; leave it out"),
                 withoutEffect("active-defrag-cycle-us", 500, integer(0, 100_000)),
                 withoutEffect("cluster-blacklist-ttl", 60L, count(0)),
                 withoutEffect("cluster-config-save-behavior", "sync", choice("sync", "best-effort")),
@@ -293,10 +248,12 @@ final class StockDirectives {
                 withoutEffect("rdb-version-check", "strict", choice("strict", "relaxed")),
                 withoutEffect("rdma-bind", "", words(any -> true, "")),
                 withoutEffect("rdma-completion-vector", -1, integer(-1, MOST)).with(Trait.IMMUTABLE),
+                withoutEffect("rdma-port", 0, integer(0, 65_535)),
                 withoutEffect("rdma-rx-size", 1L << 20, bytes(0, MOST)).with(Trait.IMMUTABLE),
                 withoutEffect("repl-mptcp", false, yesNo()).with(Trait.IMMUTABLE),
                 withoutEffect(
-                        "slot-migration-max-failover-repl-bytes", 0L, withSynonym(bytes(0, Long.MAX_VALUE), "-1", "0")),
-                withoutEffect("unixsocketgroup", "", string()).with(Trait.IMMUTABLE));
+                        "slot-migration-max-failover-repl-bytes",
+                        0L,
+                        withSynonym(bytes(0, Long.MAX_VALUE), "-1", "0")));
     }
 }

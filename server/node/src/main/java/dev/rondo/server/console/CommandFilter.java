@@ -30,6 +30,9 @@ final class CommandFilter {
         if (LinkHeaders.isHeader(request)) { // on a link, a node would believe it
             return "Only the gateway of a node may send this.";
         }
+        if (commands.renamed().concerns(request)) { // a link would take the real name
+            return "This command is renamed or switched off by rename-command.";
+        }
         if (spec == null) {
             return null; // the node says so
         }

@@ -30,6 +30,8 @@ import org.slf4j.LoggerFactory;
 public final class AofReplayer implements Storage.Replay {
     private static final Logger log = LoggerFactory.getLogger(AofReplayer.class);
 
+    private static final String AS_EFFECTS = "; on the old server, set lua-replicate-commands yes and run BGREWRITEAOF";
+
     private final CommandTable commands;
     private final Databases databases;
     private final ScriptLanes scripts;
@@ -68,7 +70,8 @@ public final class AofReplayer implements Storage.Replay {
     }
 
     @Override
-    public void run(int database, byte[][] arguments, long nowMs) throws LoadException {
+    public void run(int database, byte[][] logged, long nowMs) throws LoadException {
+        byte[][] arguments = commands.renamed().fromLog(logged);
         if (database >= databases.count()) {
             throw new LoadException("a command in database " + database + ", but the directive databases allows only "
                     + databases.count() + " databases");
@@ -120,7 +123,8 @@ public final class AofReplayer implements Storage.Replay {
             throws LoadException {
         byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
         if (spec == null || keys == null || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
-            throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed");
+            throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed"
+                    + (spec != null && spec.name().startsWith("eval") ? AS_EFFECTS : ""));
         }
         locks.clear();
         CommandSlots.add(locks, databases, keyspace, keys, spec, arguments);
@@ -133,7 +137,7 @@ public final class AofReplayer implements Storage.Replay {
             spec.body().run(call);
         } catch (CommandException e) {
             failed++;
-            log.debug("The command {} in the log fails: {}", spec.fullName(), e.getMessage());
+            log.debug("The command {} in the log fails", spec.fullName());
         } finally {
             locks.unlock();
         }

@@ -73,7 +73,7 @@ public final class Replayer {
             spec.body().run(call);
             return reply.lastError() == null;
         } catch (CommandException e) {
-            log.debug("Slot {}: effect {} fails: {}", slot.index(), spec.fullName(), e.getMessage());
+            log.debug("Slot {}: effect {} fails", slot.index(), spec.fullName());
             return false;
         }
     }

@@ -290,7 +290,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     @Override
-    public boolean mayRun(byte[][] command) throws ScriptException {
+    public boolean mayRun(byte[][] request) throws ScriptException {
+        byte[][] command = runner.table().renamed().fromClient(request);
         CommandSpec spec = find(command);
         if (spec == null) {
             throw new ScriptException("Invalid command passed to redis.acl_check_cmd()");
@@ -307,7 +308,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     @Override
-    public @Nullable String call(byte[][] command, ReplyWriter reply) {
+    public @Nullable String call(byte[][] request, ReplyWriter reply) {
+        byte[][] command = runner.table().renamed().fromClient(request);
         reply.budget(runner.memory());
         CommandSpec spec = find(command);
         String refusal = refusal(spec, command);

@@ -4,11 +4,15 @@ import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.nio.file.Path;
 
 /** What the addresses of a socket tell. */
 final class Addresses {
     /** Set for the channels of relayed clients. */
     static final AttributeKey<Origin> ORIGIN = AttributeKey.valueOf(Addresses.class, "origin");
+
+    /** Set for the clients of a Unix socket. */
+    static final AttributeKey<Path> SOCKET_FILE = AttributeKey.valueOf(Addresses.class, "socketFile");
 
     private Addresses() {}
 
@@ -17,13 +21,17 @@ final class Addresses {
         if (channel.hasAttr(ORIGIN)) {
             return channel.attr(ORIGIN).get().isLoopback();
         }
-        return channel.remoteAddress() instanceof InetSocketAddress inet
-                && inet.getAddress() != null
-                && inet.getAddress().isLoopbackAddress();
+        return channel.hasAttr(SOCKET_FILE)
+                || channel.remoteAddress() instanceof InetSocketAddress inet
+                        && inet.getAddress() != null
+                        && inet.getAddress().isLoopbackAddress();
     }
 
-    /** The address as {@code ip:port}, or {@code ?:0} if it is unknown. */
-    static String text(SocketAddress address) {
+    /** An address of the channel as {@code ip:port} or {@code path:0}, or {@code ?:0} if it is unknown. */
+    static String text(Channel channel, SocketAddress address) {
+        if (channel.hasAttr(SOCKET_FILE)) {
+            return channel.attr(SOCKET_FILE).get() + ":0";
+        }
         return address instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
                 : "?:0";

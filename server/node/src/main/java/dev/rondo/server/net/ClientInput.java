@@ -240,7 +240,7 @@ final class ClientInput {
     /** Answers requests one after the other. Returns false if no further request can be answered now. */
     private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
         for (int i = 0; i < batch.size(); i++) {
-            byte[][] request = batch.requests().get(i);
+            byte[][] request = connection.renamed().fromClient(batch.requests().get(i));
             worker.handler.request(connection, request, reply);
             requests++;
             if (reply.size() >= ClientOutput.SPILL_BYTES) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ReplyWriter;
@@ -8,9 +9,9 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.EventLoop;
-import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
+import io.netty.channel.unix.UnixChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
@@ -81,6 +82,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private @Nullable Runnable whenAnswered;
     private @Nullable Origin origin;
     private boolean usesTls;
+    private RenamedCommands renamed = RenamedCommands.NONE;
     private String remoteAddress = "?:0";
     private String localAddress = "?:0";
 
@@ -101,6 +103,16 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     public String localAddress() {
         return localAddress;
+    }
+
+    /** Whether the client has connected to a Unix socket, here or at the node that relays it. */
+    public boolean usesUnixSocket() {
+        return localAddress.startsWith("/");
+    }
+
+    /** The names of commands on this connection. Other nodes use the real ones. */
+    RenamedCommands renamed() {
+        return renamed;
     }
 
     /** Describes a client that another node relays; null for all other clients. */
@@ -179,9 +191,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** The socket's file descriptor, or -1 if the transport does not provide it. */
     public int fileDescriptor() {
-        return context.channel() instanceof EpollSocketChannel socket
-                ? socket.fd().intValue()
-                : -1;
+        return context.channel() instanceof UnixChannel socket ? socket.fd().intValue() : -1;
     }
 
     /** Bytes of received requests that have no reply yet. A batch counts in full until all of it is answered. */
@@ -248,11 +258,14 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext ctx) {
         context = ctx;
-        usesTls = isFromNode() ? listener.isTlsOnly() : ctx.pipeline().get(SslHandler.class) != null;
+        renamed = isFromNode() ? RenamedCommands.NONE : listener.renamed();
+        usesTls = isFromNode() || ctx.channel().hasAttr(Addresses.SOCKET_FILE)
+                ? listener.isTlsOnly()
+                : ctx.pipeline().get(SslHandler.class) != null;
         output = new ClientOutput(ctx, listener.stats(), () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
-        remoteAddress = Addresses.text(ctx.channel().remoteAddress());
-        localAddress = Addresses.text(ctx.channel().localAddress());
+        remoteAddress = Addresses.text(ctx.channel(), ctx.channel().remoteAddress());
+        localAddress = Addresses.text(ctx.channel(), ctx.channel().localAddress());
         if (ctx.channel().hasAttr(Addresses.ORIGIN)) {
             origin = ctx.channel().attr(Addresses.ORIGIN).get();
             usesTls = origin.usesTls();
@@ -711,7 +724,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      */
     ClientPipe detach(Channel link, byte[][] request) {
         ReplyWriter unanswered = ReplyWriter.referring(SMALL_REQUEST_BYTES);
-        unanswered.bulks(request);
+        unanswered.bulks(renamed.asSent(request));
         input.takeRest().forEach(unanswered::raw);
         output.flush();
         ClientPipe pipe = new ClientPipe(context.channel(), link, listener::isFinishing);

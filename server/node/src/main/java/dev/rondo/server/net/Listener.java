@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -107,6 +108,8 @@ public final class Listener implements AutoCloseable {
     private final AtomicInteger admitted = new AtomicInteger();
 
     private @Nullable TlsAcceptor tlsEntrance; // set before the first connection
+    private @Nullable UnixSocket unixSocket;
+    private volatile RenamedCommands renamed = RenamedCommands.NONE;
     private volatile ListenerSettings settings;
     private volatile BooleanSupplier isProtected = () -> false;
     private volatile boolean isServing;
@@ -141,6 +144,20 @@ public final class Listener implements AutoCloseable {
         tlsEntrance = new TlsAcceptor(port, tls, settings.eventLoops(), stats);
     }
 
+    /** Also serves the clients of the main port at a Unix socket. Must be called before {@link #bind}. */
+    public void alsoOn(UnixSocket socket) {
+        unixSocket = socket;
+    }
+
+    /** Sets the names by which new clients must call commands. */
+    public void rename(RenamedCommands commands) {
+        renamed = commands;
+    }
+
+    RenamedCommands renamed() {
+        return renamed;
+    }
+
     /** Uses other keys, certificates and settings for new connections. */
     public void tls(ServerTls newTls) {
         Objects.requireNonNull(tlsEntrance, "no port with TLS").tls(newTls);
@@ -158,6 +175,11 @@ public final class Listener implements AutoCloseable {
 
     /** Prepares to listen, with event loops made with {@link #newIo}. */
     public static ServerBootstrap bootstrap(EventLoopGroup loops) {
+        return withoutChannel(loops)
+                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+    }
+
+    private static ServerBootstrap withoutChannel(EventLoopGroup loops) {
         return new ServerBootstrap()
                 .group(loops)
                 // With epoll, Netty would accept one connection in each round of a loop, however long the rounds are.
@@ -165,8 +187,7 @@ public final class Listener implements AutoCloseable {
                         ChannelOption.RECVBUF_ALLOCATOR,
                         new ServerChannelRecvByteBufAllocator()
                                 .respectMaybeMoreData(false)
-                                .maxMessagesPerRead(MAX_ACCEPTS))
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
+                                .maxMessagesPerRead(MAX_ACCEPTS));
     }
 
     /** Listens on an address. */
@@ -193,7 +214,7 @@ public final class Listener implements AutoCloseable {
     public void bind() throws IOException {
         TlsAcceptor withTls = tlsEntrance;
         Service main = services.get(0);
-        if (withTls == null || main.port != 0) {
+        if (main.port != 0 || withTls == null && unixSocket == null) {
             bind(main.port, channel -> accept(channel, main));
         }
         if (withTls != null) {
@@ -206,12 +227,21 @@ public final class Listener implements AutoCloseable {
                             ? channel -> acceptWithTls(channel, service, withTls)
                             : channel -> accept(channel, service));
         }
+        if (unixSocket != null) {
+            channels.add(unixSocket.bind(accepting(withoutChannel(loops), this::accept)));
+        }
     }
 
     private void bind(int port, Consumer<Channel> accept) throws IOException {
-        ServerBootstrap bootstrap = bootstrap(loops)
+        ServerBootstrap bootstrap = accepting(bootstrap(loops), accept).option(ChannelOption.SO_REUSEADDR, true);
+        for (String address : settings.bindAddresses()) {
+            channels.add(bind(bootstrap, address, port));
+        }
+    }
+
+    private ServerBootstrap accepting(ServerBootstrap bootstrap, Consumer<Channel> accept) {
+        return bootstrap
                 .option(ChannelOption.SO_BACKLOG, settings.backlog())
-                .option(ChannelOption.SO_REUSEADDR, true)
                 .option(ChannelOption.AUTO_READ, false)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -220,9 +250,6 @@ public final class Listener implements AutoCloseable {
                         accept.accept(channel);
                     }
                 });
-        for (String address : settings.bindAddresses()) {
-            channels.add(bind(bootstrap, address, port));
-        }
     }
 
     private static void configure(ChannelConfig config) {
@@ -356,9 +383,9 @@ public final class Listener implements AutoCloseable {
         isProtected = condition;
     }
 
-    /** The port without TLS. If there is none, the port with TLS. */
+    /** The port without TLS. If there is none, the port with TLS; 0 if there is only a Unix socket. */
     public int port() {
-        return ((InetSocketAddress) channels.get(0).localAddress()).getPort();
+        return channels.get(0).localAddress() instanceof InetSocketAddress address ? address.getPort() : 0;
     }
 
     /**

@@ -1,9 +1,7 @@
 package dev.rondo.server.net;
 
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.unix.Socket;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +34,6 @@ public record Systemd(String address) {
     /** Sends a notification such as READY=1. */
     public void tell(String word) throws IOException {
         checkReachable();
-        byte[] path = address.getBytes(StandardCharsets.UTF_8);
-        if (path[0] == '@') {
-            path[0] = 0; // an abstract address, which has no file
-        }
-        byte[] bytes = word.getBytes(StandardCharsets.US_ASCII);
-        ByteBuffer message = ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
-        Socket socket = Socket.newSocketDomainDgram();
-        try {
-            socket.sendToDomainSocket(message, 0, bytes.length, path);
-        } finally {
-            socket.close();
-        }
+        UnixDatagram.send(address, word.getBytes(StandardCharsets.US_ASCII));
     }
 }

@@ -130,7 +130,7 @@ final class TlsAcceptor implements AutoCloseable {
             return; // a client that gives up, or one that only looks whether the port is open
         }
         stats.tlsHandshakesFailed.increment();
-        failures.happened(Addresses.text(channel.remoteAddress()) + ", " + reason(cause));
+        failures.happened(Addresses.text(channel, channel.remoteAddress()) + ", " + reason(cause));
     }
 
     private static Throwable root(Throwable failure) {

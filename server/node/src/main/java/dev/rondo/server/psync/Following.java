@@ -7,6 +7,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.net.Endpoint;
@@ -71,6 +72,17 @@ public final class Following implements AutoCloseable {
         return Source.parse(parts.node().get().databases().source());
     }
 
+    /** Applies the directive replicaof to a single server that has loaded its files, and takes no writes yet. */
+    public static void beginAsConfigured(Config config, Databases databases) {
+        String[] address = config.get(Config.REPLICA_OF).split(" ", -1);
+        if (address.length == 2) {
+            Source source = new Source(
+                    Source.Stage.FOLLOWING, address[0], Integer.parseInt(address[1]), StreamPosition.NONE, "");
+            databases.source(source.text());
+            log.info("replicaof {}: this server refuses the writes of clients", source.address());
+        }
+    }
+
     // ---- the command, which runs between scripts ----
 
     /** Begins to follow a server. Returns false if this server follows it already. */
@@ -97,6 +109,9 @@ public final class Following implements AutoCloseable {
                     "REPLICAOF NO ONE: stopped following {} at offset {}",
                     present.address(),
                     present.position().offset());
+            if (parts.config().isGiven(Config.REPLICA_OF)) {
+                log.warn("Remove replicaof from the configuration. Otherwise the next start replaces all keys again");
+            }
         }
     }
 
@@ -105,6 +120,9 @@ public final class Following implements AutoCloseable {
             record(call, slot, next);
             return slot;
         });
+        if (!isInGroup) {
+            parts.config().correct(Config.REPLICA_OF, next == null ? "" : next.host() + " " + next.port());
+        }
         lastFailure = "";
         heardAtNs = System.nanoTime();
         cancelSession();

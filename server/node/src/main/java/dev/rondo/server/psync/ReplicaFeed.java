@@ -264,7 +264,7 @@ public final class ReplicaFeed {
         public void refuse(String reason) {
             synchronized (ReplicaFeed.this) {
                 refusals.put(dialect, new Refusal(reason, System.nanoTime()));
-                drop(reason);
+                drop(config.get(Config.HIDE_USER_DATA) ? "it can't load one of the keys" : reason);
             }
         }
 

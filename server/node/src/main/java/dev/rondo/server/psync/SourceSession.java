@@ -1,5 +1,7 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.server.command.RenamedCommands;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.jvm.Guard;
 import java.io.IOException;
@@ -131,7 +133,9 @@ final class SourceSession {
         List<SourceCommand> writes = new ArrayList<>();
         List<SourceCommand> functions = new ArrayList<>();
         List<SourceCommand> messages = new ArrayList<>();
-        for (SourceCommand command : unit) {
+        RenamedCommands renamed = parts.node().get().commands().renamed();
+        for (SourceCommand sent : unit) {
+            SourceCommand command = new SourceCommand(sent.database(), renamed.fromLog(sent.arguments()));
             (command.isMessage() ? messages : command.name().equals("FUNCTION") ? functions : writes).add(command);
         }
         applier.check(writes);
@@ -155,7 +159,10 @@ final class SourceSession {
     private void halt(SourceApplier applier, String reason) throws UnfollowableException {
         state = State.CONNECT;
         Source halted = start.halted(reason);
-        log.error("Following {} has stopped until the next REPLICAOF: {}", start.address(), halted.failure());
+        log.error(
+                "Following {} has stopped until the next REPLICAOF: {}",
+                start.address(),
+                parts.config().get(Config.HIDE_USER_DATA) ? "see master_link_error in INFO" : halted.failure());
         applier.apply(applier.source().stage() == Source.Stage.LOADING ? SourceSnapshot.FLUSH : List.of(), halted);
     }
 }

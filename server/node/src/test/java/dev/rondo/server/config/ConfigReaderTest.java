@@ -110,7 +110,12 @@ class ConfigReaderTest {
     @Test
     void everythingThatIsRefusedIsToldAtOnce() throws IOException {
         Path file = file(
-                "slaveof b 2", "port 7001", "replicaof a 1", "unixsocket /x", "syslog-enabled yes", "maxmemory lots");
+                "slaveof b",
+                "port 7001",
+                "replicaof a 70000",
+                "socket-mark-id 1",
+                "rename-command x",
+                "maxmemory lots");
         String message = assertThrows(ConfigException.class, () -> new ConfigReader(new Config())
                         .file(file)
                         .option("hz", "often")
@@ -187,5 +192,20 @@ class ConfigReaderTest {
         assertEquals(true, config.get(Config.SLOT_STATS));
         config.rewrite();
         assertEquals(config.effectless(), new Config().read(file).effectless());
+    }
+
+    @Test
+    void renamesAreCheckedAndKeptButNeverShown() throws Exception {
+        assertRefused("rename-command CONFIG ...: wrong number of arguments", "rename-command CONFIG my secret");
+        assertThrows(
+                ConfigException.class, () -> commandLine("--rename-command", "a", "x", "--rename-command", "b", "X"));
+        Path file = file("rename-command NOSUCH secret");
+        new Config().read(file).rewrite();
+        for (Config config : List.of(new Config().read(file), commandLine("--rename-command", "nosuch", ""))) {
+            assertEquals(
+                    "rename-command nosuch: there is no such command",
+                    assertThrows(StartException.class, () -> config.renames().of(List.of()))
+                            .getMessage());
+        }
     }
 }

@@ -44,11 +44,11 @@ class DirectiveTest {
 
     @Test
     void whatWouldPromiseTooMuchIsRefusedWithTheReason() throws ConfigException {
-        Config config = new Config().set("syslog-enabled", "no");
+        Config config = new Config().set("socket-mark-id", "0");
         for (List<String> wrong : List.of(
-                List.of("syslog-enabled", "yes"),
-                List.of("replicaof", "10.0.0.1 6379"),
-                List.of("unixsocket", "/run/redis.sock"))) {
+                List.of("socket-mark-id", "1"),
+                List.of("cluster-replica-no-failover", "yes"),
+                List.of("shutdown-on-sigterm", "save"))) {
             String reason = assertThrows(ConfigException.class, () -> config.set(wrong.get(0), wrong.get(1)))
                     .getMessage();
             assertTrue(reason.contains("leave it out"), reason);

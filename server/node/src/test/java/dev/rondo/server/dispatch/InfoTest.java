@@ -11,6 +11,7 @@ import dev.rondo.server.WireClient;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +113,13 @@ class InfoTest {
         assertTrue(
                 info.get("Keyspace").get("db0").matches("keys=2,expires=1,avg_ttl=\\d+"),
                 info.get("Keyspace").get("db0"));
+    }
+
+    @Test
+    void expiredFieldsAreCounted() {
+        client.call("HSETEX", "h", "PX", "1", "FIELDS", "2", "a", "1", "b", "2");
+        await().until(() -> Objects.equals(0L, client.call("HLEN", "h")));
+        assertEquals("2", info("stats").get("Stats").get("expired_subkeys"));
     }
 
     @Test

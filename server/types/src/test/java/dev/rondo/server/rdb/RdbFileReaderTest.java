@@ -175,10 +175,13 @@ class RdbFileReaderTest {
         assertEquals(
                 "Valkey's RDB version 12, which is not supported (before offset 9)",
                 refusal(file("VALKEY012", out -> {})));
-        assertEquals(
-                "slots that another node was still sending to this one;"
-                        + " save the file again after the end of the migration (before offset 10)",
-                refusal(file("VALKEY080", out -> out.writeByte(RdbOpcode.SLOT_IMPORT))));
+        assertEquals("an import of the slots 0 to 16384 (before offset 18)", refusal(file("VALKEY080", out -> {
+            out.writeByte(RdbOpcode.SLOT_IMPORT);
+            out.writeString(new byte[0]);
+            out.writeLength(1);
+            out.writeLength(0);
+            out.writeLength(16_384);
+        })));
     }
 
     /** The metadata "BCDE" of a module, with a value of each kind. */

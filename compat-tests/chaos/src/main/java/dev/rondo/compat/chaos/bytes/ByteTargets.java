@@ -40,7 +40,7 @@ import java.util.stream.Stream;
 public final class ByteTargets {
     private static final int RDB_VERSION = 10;
     private static final int FOOTER_BYTES = 10;
-    private static final byte[] RDB_HEADER = Ascii.bytes("REDIS0012");
+
     private static final int LOADING_MB = 4096; // a script may create garbage as long as it runs
 
     /** Commands that clients may run on a restored key, by the reply of TYPE. */
@@ -79,7 +79,8 @@ public final class ByteTargets {
                 new ByteTarget("json", NoRefusal.class, 1024, new JsonTarget(commands)::take),
                 new ByteTarget("dumps", RdbFormatException.class, 16, this::restore),
                 new ByteTarget("filter-headers", NoRefusal.class, 64, this::loadFilter),
-                new ByteTarget("rdb-files", RdbFormatException.class, 16, ByteTargets::readFile),
+                new ByteTarget("rdb-files", RdbFormatException.class, 16, input -> readFile("REDIS0012", input)),
+                new ByteTarget("valkey-files", RdbFormatException.class, 16, input -> readFile("VALKEY080", input)),
                 new ByteTarget(
                         "function-dumps", FunctionPayload.FormatException.class, 1, ByteTargets::restoreFunctions),
                 new ByteTarget("code", SyntaxError.class, 16, ByteTargets::compile),
@@ -190,9 +191,9 @@ public final class ByteTargets {
     }
 
     /** Reads the input as an RDB file, between a header and a checksum of 0, which is not compared. */
-    private static void readFile(byte[] input) throws RdbFormatException {
-        byte[] file = ByteBuffer.allocate(RDB_HEADER.length + input.length + Long.BYTES)
-                .put(RDB_HEADER)
+    private static void readFile(String header, byte[] input) throws RdbFormatException {
+        byte[] file = ByteBuffer.allocate(header.length() + input.length + Long.BYTES)
+                .put(Ascii.bytes(header))
                 .put(input)
                 .array();
         RdbFileReader.read(new ByteArrayInputStream(file), file.length, AllTypes.TYPES, new RdbFileReader.Visitor() {

@@ -50,13 +50,20 @@ final class DatabaseMap {
         return targets.getOrDefault(database, database);
     }
 
+    /** The database that gets this number on the target; -1 if there is none. */
+    int sourceOf(int target) {
+        return targets.isEmpty()
+                ? target
+                : targets.keySet().stream()
+                        .filter(source -> targetOf(source) == target)
+                        .findAny()
+                        .orElse(-1);
+    }
+
     /** The command with the numbers of the target; null if it changes no included database. */
     @Nullable SourceCommand map(SourceCommand command) throws UnfollowableException {
-        if (targets.isEmpty() || command.name().equals("FLUSHALL")) {
+        if (targets.isEmpty()) {
             return command;
-        }
-        if (command.name().equals("SWAPDB")) {
-            return includes(number(command, 1)) || includes(number(command, 2)) ? command : null;
         }
         int destination = destinationOf(command);
         if (!includes(command.database())) {
@@ -95,7 +102,7 @@ final class DatabaseMap {
         };
     }
 
-    private static int number(SourceCommand command, int index) {
+    static int number(SourceCommand command, int index) {
         return (int) Ascii.toLong(command.argument(index));
     }
 }

@@ -1,25 +1,17 @@
 package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.resp.Ascii;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
-import redis.clients.jedis.exceptions.JedisRedirectionException;
-import redis.clients.jedis.params.ScanParams;
-import redis.clients.jedis.resps.ScanResult;
 
 /**
  * Keeps keys from expiring on the target during an import. The import lags behind the source. So a key could expire on
@@ -32,9 +24,7 @@ final class HeldExpiries {
     /** Later expiries, after the year 2286, stay as they are. */
     static final long MAX_HELD_MS = 10_000_000_000_000L;
 
-    private static final int PAGE = 1000;
     private static final byte[] PXAT = Ascii.bytes("PXAT");
-    private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=\\d+,expires=(\\d)");
 
     private HeldExpiries() {}
 
@@ -115,57 +105,20 @@ final class HeldExpiries {
         return SourceCommand.of(command.database(), "SET", command.argument(1), value, PXAT, Ascii.decimal(hold(atMs)));
     }
 
-    /** Gives all keys and fields of the target their true expiries. Scans again if slots have moved meanwhile. */
-    static void release(TargetWriter writer, HeldFieldExpiries fields) throws IOException {
-        Map<String, HostAndPort> ranges;
-        boolean isComplete;
-        do {
-            Remote target = writer.liveNode();
-            ranges = target.primaries();
-            isComplete = true;
-            for (HostAndPort node : Set.copyOf(ranges.values())) {
-                isComplete &= releaseOnNode(target.at(node), writer, fields);
+    /** Gives all keys and fields of the target their true expiries. */
+    static void release(TargetWriter writer, HeldFieldExpiries fields) throws UnfollowableException {
+        TargetScan.databases(writer, (node, database, hasExpiries) -> {
+            if (hasExpiries) {
+                TargetScan.keys(node, null, keys -> releaseKeys(node, database, keys, writer));
             }
-            writer.flush();
-        } while (!isComplete || !ranges.equals(writer.liveNode().primaries()));
-    }
-
-    private static boolean releaseOnNode(Remote node, TargetWriter writer, HeldFieldExpiries fields)
-            throws IOException {
-        try (Jedis client = new Jedis(node.connection())) {
-            Matcher databases = DATABASE.matcher(client.info("keyspace"));
-            while (databases.find()) {
-                int database = Integer.parseInt(databases.group(1));
-                client.select(database);
-                if (!databases.group(2).equals("0")) {
-                    scan(client, null, keys -> releaseKeys(client, database, keys, writer));
-                }
-                if (fields.isUsed()) {
-                    scan(client, Ascii.bytes("hash"), hashes -> fields.release(client, database, hashes));
-                }
+            if (fields.isUsed()) {
+                TargetScan.keys(node, Ascii.bytes("hash"), hashes -> fields.release(node, database, hashes));
             }
-            return true;
-        } catch (JedisRedirectionException e) {
-            return false;
-        }
-    }
-
-    private interface PageConsumer {
-        void accept(List<byte[]> keys) throws IOException;
-    }
-
-    private static void scan(Jedis client, byte @Nullable [] type, PageConsumer consumer) throws IOException {
-        ScanParams count = new ScanParams().count(PAGE);
-        ScanResult<byte[]> page = new ScanResult<>(ScanParams.SCAN_POINTER_START_BINARY, List.of());
-        do {
-            byte[] cursor = page.getCursorAsBytes();
-            page = type == null ? client.scan(cursor, count) : client.scan(cursor, count, type);
-            consumer.accept(page.getResult());
-        } while (!page.isCompleteIteration());
+        });
     }
 
     private static void releaseKeys(Jedis client, int database, List<byte[]> keys, TargetWriter writer)
-            throws IOException {
+            throws UnfollowableException {
         List<Response<Long>> expiries = new ArrayList<>();
         try (Pipeline pipeline = client.pipelined()) {
             keys.forEach(key -> expiries.add(pipeline.pexpireTime(key)));

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.persistence.snapshot.ImportingSlots;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
@@ -38,6 +39,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     private final boolean replaces;
     private final boolean isCluster;
     private final Map<Integer, UnifiedJedis> clients = new HashMap<>(); // a file can return to a database often
+    private final ImportingSlots importing = new ImportingSlots();
     private int database;
     private UnifiedJedis client;
     private AbstractPipeline pipeline;
@@ -87,6 +89,11 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     }
 
     @Override
+    public void importingSlots(int first, int last) {
+        importing.add(first, last);
+    }
+
+    @Override
     public void function(byte[] code) {
         try {
             if (replaces) {
@@ -117,6 +124,9 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
 
     @Override
     public void key(byte[] key, Object value, long expireAtMs) {
+        if (importing.contains(key)) {
+            return;
+        }
         if (expireAtMs >= 0 && expireAtMs <= System.currentTimeMillis()) {
             expired++;
             return;
@@ -137,6 +147,19 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
 
     void deleteLibrary(byte[] name) {
         client.functionDelete(name);
+    }
+
+    /** Also true if the user may not ask. */
+    boolean mayHaveLibraries() {
+        try (UnifiedJedis node = target.server(0)) {
+            return !node.functionListBinary().isEmpty();
+        } catch (JedisDataException e) {
+            return true;
+        }
+    }
+
+    void deleteLibraries() {
+        client.functionFlush();
     }
 
     /** Returns those keys that the present database of the target does not have. */

@@ -112,6 +112,11 @@ final class Selection {
         }
 
         @Override
+        public void importingSlots(int first, int last) {
+            next.importingSlots(first, last);
+        }
+
+        @Override
         public void function(byte[] code) throws RdbFormatException {
             next.function(code);
         }

@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import redis.clients.jedis.RedisClusterClient;
 import redis.clients.jedis.exceptions.JedisException;
@@ -25,6 +26,9 @@ import redis.clients.jedis.exceptions.JedisException;
  * <p>The streams of a Redis Cluster have no common order. That matters only for a slot that has moved, so that two
  * primaries have sent keys of it. The commands of such a slot are not applied. Their keys are copied from the present
  * owner instead.
+ *
+ * <p>The import can't tell its keys from those that the target had before. So it follows a flush or swap only in
+ * databases that were empty at its start.
  */
 final class StreamImport implements AutoCloseable {
     private static final int UNSEEN = -1;
@@ -41,10 +45,13 @@ final class StreamImport implements AutoCloseable {
     private final HeldFieldExpiries fields;
     private final CrossSlotCommands crossSlots;
     private final int[] senders = new int[KeySlot.SLOTS]; // the shard that has sent keys of each slot
+    private final Set<Integer> usedBefore = new HashSet<>(); // databases of the target
+    private final boolean hadLibraries;
     private final Set<MovedKey> movedKeys = new HashSet<>();
     private final Map<Integer, RedisClusterClient> sourceDatabases = new HashMap<>();
 
-    StreamImport(Remote source, Remote target, KeyCopier copier, CommandTable commands, Selection selection) {
+    StreamImport(Remote source, Remote target, KeyCopier copier, CommandTable commands, Selection selection)
+            throws UnfollowableException {
         this.selection = selection;
         this.source = source;
         this.copier = copier;
@@ -52,6 +59,8 @@ final class StreamImport implements AutoCloseable {
         this.writer = new TargetWriter(target, commands);
         this.crossSlots = new CrossSlotCommands(writer);
         this.fields = new HeldFieldExpiries(writer);
+        this.hadLibraries = copier.mayHaveLibraries();
+        TargetScan.databases(writer, (node, database, hasExpiries) -> usedBefore.add(database));
         Arrays.fill(senders, UNSEEN);
         if (selection.skipsModules()) {
             writer.allowMissingKeys();
@@ -81,12 +90,24 @@ final class StreamImport implements AutoCloseable {
                 if (shard == 0) { // all primaries have the same functions
                     changeFunctions(command);
                 }
+            } else if (command.name().equals("FLUSHALL")) {
+                empty(shard, command, database -> true, slot -> true);
+            } else if (command.name().equals("FLUSHDB")) {
+                empty(shard, command, database -> database == command.database(), slot -> true);
+            } else if (command.name().equals("CLUSTER") && command.word(1).equals("FLUSHSLOT")) {
+                empty(shard, command, database -> true, slot -> slot == DatabaseMap.number(command, 2));
+            } else if (command.name().equals("SWAPDB")) {
+                swap(command);
             } else if (!command.isMessage() && !isCleanUp(command)) {
                 for (SourceCommand kept : selection.withoutModules(command)) {
                     write(shard, kept);
                 }
             }
         }
+        flushIfFull();
+    }
+
+    private void flushIfFull() throws UnfollowableException {
         if (movedKeys.size() >= MAX_MOVED_KEYS) {
             copyMovedKeys();
         }
@@ -105,7 +126,7 @@ final class StreamImport implements AutoCloseable {
         }
         SourceCommand command = HeldExpiries.hold(mapped, System.currentTimeMillis());
         byte[][] keys = commands.keysOf(command.arguments());
-        if (keys.length == 0) { // FLUSHALL and SWAPDB would also hit the keys that the target had before
+        if (keys.length == 0) {
             throw UnfollowableException.of(command);
         }
         int slot = KeySlot.of(keys[0]);
@@ -116,6 +137,56 @@ final class StreamImport implements AutoCloseable {
             crossSlots.run(command, keys);
         } else {
             writeAsClient(fields.hold(command));
+        }
+    }
+
+    /** Deletes key by key. A flush on the target would also hit the counters, and the keys of other shards. */
+    private void empty(int shard, SourceCommand command, IntPredicate databases, IntPredicate slots)
+            throws UnfollowableException {
+        DatabaseMap map = selection.databases();
+        IntPredicate isHit = target -> map.sourceOf(target) >= 0 && databases.test(map.sourceOf(target));
+        checkEmptyAtStart(command, isHit);
+        flush();
+        TargetScan.databases(writer, (node, database, hasExpiries) -> {
+            if (isHit.test(database)) {
+                TargetScan.keys(node, null, keys -> {
+                    keys.stream()
+                            .filter(key -> slots.test(KeySlot.of(key)) && !writer.isCounter(key))
+                            .forEach(key -> delete(shard, database, key));
+                    flushIfFull();
+                });
+            }
+        });
+    }
+
+    private void delete(int shard, int targetDatabase, byte[] key) {
+        int sender = senders[KeySlot.of(key)];
+        if (sender == SEVERAL) {
+            noteMoved(selection.databases().sourceOf(targetDatabase), new byte[][] {key});
+        } else if (sender == shard || sender == UNSEEN) { // only the first key of a command is noted
+            writer.add(SourceCommand.of(targetDatabase, "UNLINK", key));
+        }
+    }
+
+    private void swap(SourceCommand command) throws UnfollowableException {
+        DatabaseMap map = selection.databases();
+        int one = DatabaseMap.number(command, 1);
+        int other = DatabaseMap.number(command, 2);
+        if (one == other || !(map.includes(one) || map.includes(other))) {
+            return;
+        }
+        if (writer.isSharded() || !map.includes(one) || !map.includes(other)) {
+            throw new UnfollowableException(
+                    "the source has run SWAPDB, which needs both databases on a target without shards");
+        }
+        checkEmptyAtStart(command, target -> target == map.targetOf(one) || target == map.targetOf(other));
+        writer.addSwap(map.targetOf(one), map.targetOf(other));
+    }
+
+    private void checkEmptyAtStart(SourceCommand command, IntPredicate targetDatabases) throws UnfollowableException {
+        if (usedBefore.stream().anyMatch(targetDatabases::test)) {
+            throw new UnfollowableException("the source has run " + command.name()
+                    + ", which would also hit keys that the target had before the import");
         }
     }
 
@@ -132,14 +203,20 @@ final class StreamImport implements AutoCloseable {
     private void changeFunctions(SourceCommand command) throws UnfollowableException {
         byte[] last = command.argument(command.arguments().length - 1);
         try {
+            if (command.word(1).equals("FLUSH") || command.word(3).equals("FLUSH")) {
+                if (hadLibraries) {
+                    throw new UnfollowableException("the source has removed all functions, and the target has its own");
+                }
+                copier.deleteLibraries();
+            }
             if (command.word(1).equals("LOAD")) {
                 copier.function(last);
             } else if (command.word(1).equals("DELETE")) {
                 copier.deleteLibrary(last);
-            } else if (command.word(1).equals("RESTORE") && !command.word(3).equals("FLUSH")) {
+            } else if (command.word(1).equals("RESTORE")) {
                 FunctionPayload.parse(command.argument(2)).forEach(copier::function);
-            } else {
-                throw new UnfollowableException("the source has removed all functions, which can't be followed");
+            } else if (!command.word(1).equals("FLUSH")) {
+                throw UnfollowableException.of(command);
             }
         } catch (FunctionPayload.FormatException | JedisException e) {
             throw new UnfollowableException("the functions can't be copied: " + Remote.reason(e));

@@ -147,6 +147,19 @@ final class TargetWriter implements AutoCloseable {
         return scratchKeys.inSlot(slot, "count");
     }
 
+    /** Whether the key is a counter of this writer. */
+    boolean isCounter(byte[] key) {
+        return Arrays.equals(key, counterOf(KeySlot.of(key)));
+    }
+
+    /** Adds a SWAPDB for a target without shards. The counter stays in database 0. */
+    void addSwap(int one, int other) {
+        add(SourceCommand.of(0, "SWAPDB", Ascii.decimal(one), Ascii.decimal(other)));
+        if ((one == 0) != (other == 0)) {
+            add(SourceCommand.of(Math.max(one, other), "MOVE", counterOf(0), Ascii.decimal(0)));
+        }
+    }
+
     /** Runs the batch and then a command that changes nothing. Returns its reply. */
     @Nullable Object read(SourceCommand command) throws UnfollowableException {
         flush();

@@ -57,7 +57,13 @@ class StreamImportTest {
                 assertEquals(Arrays.asList(null, "2"), client.mget("a", "b"));
                 assertFalse(client.exists("over"));
                 assertEquals(1000, (double) client.ttl("relative"), 500);
-                assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("FLUSHALL")));
+            }
+            try (KeyCopier copier = new KeyCopier(target, true);
+                    StreamImport second = new StreamImport(
+                            target, target, copier, COMMANDS, new Selection(DatabaseMap.parse(), false, COMMANDS))) {
+                for (String onOlderKeys : List.of("FLUSHALL", "FLUSHDB", "SWAPDB 1 0", "CLUSTER FLUSHSLOT 1")) {
+                    assertThrows(UnfollowableException.class, () -> second.apply(0, commands(onOlderKeys)));
+                }
             }
         }
     }
@@ -73,6 +79,7 @@ class StreamImportTest {
                 Jedis client = new Jedis(at(server.port()).connection())) {
             stream.apply(0, commands);
             stream.flush();
+            stream.checkTarget();
             stream.cleanUp();
             check.accept(client);
         }
@@ -126,6 +133,47 @@ class StreamImportTest {
                 .map(commands("MOVE a 1").get(0)));
         assertThrows(IOException.class, () -> DatabaseMap.parse("0", "1:0"));
         assertThrows(IOException.class, () -> DatabaseMap.parse("-1"));
+    }
+
+    @Test
+    void flushesAndSwapsAreFollowedIfTheTargetWasEmpty() throws IOException, StartException {
+        List<SourceCommand> stream = commands(
+                "MSET a 1 b 1",
+                "MOVE a 1",
+                "FLUSHALL",
+                "MSET c 1 d 1",
+                "MOVE c 1",
+                "FLUSHDB",
+                "SET e 1",
+                "SWAPDB 0 1",
+                "FUNCTION FLUSH");
+        follow(new Selection(DatabaseMap.parse("0:5", "1:0"), false, COMMANDS), stream, client -> {
+            assertEquals(Set.of("e"), client.keys("*"));
+            client.select(5);
+            assertEquals(Set.of("c"), client.keys("*"));
+        });
+    }
+
+    @Test
+    void aFlushOfOneShardKeepsTheKeysOfTheOthers() throws IOException, StartException {
+        try (RondoServer server = RondoServer.builder().start();
+                KeyCopier copier = new KeyCopier(at(server.port()), true);
+                StreamImport stream = new StreamImport(
+                        at(server.port()),
+                        at(server.port()),
+                        copier,
+                        COMMANDS,
+                        new Selection(DatabaseMap.parse(), false, COMMANDS));
+                Jedis client = new Jedis(at(server.port()).connection())) {
+            stream.apply(1, commands("SET a 1", "SET b 1", "CLUSTER FLUSHSLOT 3300"));
+            copier.function(Ascii.bytes("#!lua name=l\nredis.register_function('f', function() end)"));
+            stream.apply(0, commands("SET c 1", "FLUSHALL", "FUNCTION FLUSH"));
+            assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("SWAPDB 0 1")));
+            stream.checkTarget();
+            stream.cleanUp();
+            assertEquals(Set.of("a"), client.keys("*"));
+            assertFalse(copier.mayHaveLibraries());
+        }
     }
 
     private static Remote at(int port) {

@@ -4,12 +4,15 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.PortProbe;
+import dev.rondo.server.net.UnixSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -63,7 +66,9 @@ public record BindAddresses(List<String> all) {
 
     /** The names of the directives by the ports that they open. */
     private static Map<Integer, String> ports(Config config) throws StartException {
-        mainPort(config);
+        if (config.form().hasPeers() || unixSocket(config).isEmpty()) {
+            mainPort(config);
+        }
         if (config.get(Config.CONSOLE_PORT) != 0 && config.get(Config.PORT) == 0 && !config.get(Config.TLS_CLUSTER)) {
             throw new StartException("console-port needs port, or tls-cluster yes to connect to nodes with TLS");
         }
@@ -85,6 +90,19 @@ public record BindAddresses(List<String> all) {
             }
         }
         return ports;
+    }
+
+    /** The Unix socket for clients, if there is one. */
+    public static Optional<UnixSocket> unixSocket(Config config) {
+        return Optional.of(config.get(Config.UNIX_SOCKET))
+                .filter(name -> !name.isEmpty())
+                .map(name -> new UnixSocket(
+                        Path.of(config.get(Config.DIR))
+                                .toAbsolutePath()
+                                .normalize()
+                                .resolve(name),
+                        config.get(Config.UNIX_SOCKET_PERM),
+                        config.get(Config.UNIX_SOCKET_GROUP)));
     }
 
     /** The port for clients without TLS. If there is none, the port with TLS. */

@@ -56,8 +56,15 @@ public final class ClusterAddress {
     }
 
     private String announcedHost() {
+        String hostname = config.get(Config.ANNOUNCE_HOSTNAME);
+        if (config.get(Config.ENDPOINT_TYPE).equals("hostname") && !hostname.isEmpty()) {
+            return hostname;
+        }
         String announced = config.get(Config.ANNOUNCE_IP);
-        return announced.isEmpty() ? addresses.first() : announced;
+        String address = announced.isEmpty() ? addresses.first() : announced;
+        String forClients =
+                config.get(address.contains(":") ? Config.ANNOUNCE_CLIENT_IPV6 : Config.ANNOUNCE_CLIENT_IPV4);
+        return forClients.isEmpty() ? address : forClients;
     }
 
     /** The first bound address. If it stands for every address, the announced address. */

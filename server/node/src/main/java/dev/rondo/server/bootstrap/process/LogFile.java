@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap.process;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.Context;
 import ch.qos.logback.core.OutputStreamAppender;
@@ -29,7 +30,7 @@ public final class LogFile extends AppenderBase<ILoggingEvent> {
     }
 
     /**
-     * Writes the log as the directives logfile and log-format say.
+     * Writes the log as the directives logfile, log-format and syslog-enabled say.
      *
      * @throws StartException if the file can't be written
      */
@@ -38,11 +39,27 @@ public final class LogFile extends AppenderBase<ILoggingEvent> {
                 && root.getAppender(LogSetup.CONSOLE) instanceof OutputStreamAppender<ILoggingEvent> console) {
             if (config.get(Config.LOG_FORMAT).equals("json")) {
                 console.setEncoder(json(root.getLoggerContext()));
+            } else if (config.get(Config.LOG_FORMAT).equals("logfmt")) {
+                console.setEncoder(new Logfmt());
             }
             if (!config.get(Config.LOG_FILE).isEmpty()) {
                 redirect(config, root, console);
             }
+            if (config.get(Config.SYSLOG_ENABLED)) {
+                Syslog syslog = new Syslog(config.get(Config.SYSLOG_IDENT), config.get(Config.SYSLOG_FACILITY));
+                syslog.setContext(root.getLoggerContext());
+                syslog.start();
+                root.addAppender(syslog);
+            }
         } // otherwise the user has configured the log in another way
+    }
+
+    /** The message of an event, and its stack trace if it has one. */
+    static String text(ILoggingEvent event) {
+        return event.getFormattedMessage()
+                + (event.getThrowableProxy() == null
+                        ? ""
+                        : "\n" + ThrowableProxyUtil.asString(event.getThrowableProxy()));
     }
 
     /** An encoder that writes a JSON object for each event. */

@@ -37,6 +37,7 @@ import dev.rondo.server.slab.Compactor;
 import dev.rondo.server.slab.Slabs;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -162,8 +163,7 @@ public final class NodeInfo {
     private void server(InfoText text) {
         long uptimeSeconds = (System.nanoTime() - startedAtNs) / 1_000_000_000L;
         Path file = config.file();
-        int tlsPort = config.get(Config.TLS_PORT);
-        boolean isTlsOnly = config.get(Config.PORT) == 0;
+
         text.field("redis_version", Version.REDIS)
                 .field("rondo_version", Version.rondo())
                 .field("redis_mode", isCluster() ? "cluster" : "standalone")
@@ -189,14 +189,28 @@ public final class NodeInfo {
                 .field("executable", ProcessFacts.executable())
                 .field("config_file", file == null ? "" : file.toString())
                 .field("io_threads_active", 0)
-                .field("availability_zone", config.get(Config.ZONE))
-                .field("listener0", listener(isTlsOnly ? "tls" : "tcp", port.getAsInt()));
-        if (tlsPort != 0 && !isTlsOnly) {
-            text.field("listener1", listener("tls", tlsPort));
+                .field("availability_zone", config.get(Config.ZONE));
+        List<String> listeners = listeners();
+        for (int i = 0; i < listeners.size(); i++) {
+            text.field("listener" + i, listeners.get(i));
         }
         text.field(
                 "working_directory",
                 Path.of(config.get(Config.DIR)).toAbsolutePath().normalize().toString());
+    }
+
+    private List<String> listeners() {
+        List<String> listeners = new ArrayList<>();
+        if (config.get(Config.PORT) != 0) {
+            listeners.add(listener("tcp", port.getAsInt()));
+        }
+        if (!config.get(Config.UNIX_SOCKET).isEmpty()) {
+            listeners.add("name=unix,bind=" + config.get(Config.UNIX_SOCKET));
+        }
+        if (config.get(Config.TLS_PORT) != 0) {
+            listeners.add(listener("tls", config.get(Config.TLS_PORT)));
+        }
+        return listeners;
     }
 
     private String listener(String name, int onPort) {
@@ -378,6 +392,7 @@ public final class NodeInfo {
                 .field("instantaneous_output_kbps", bytesOut.mean() / BYTES_PER_KILOBYTE, 2)
                 .field("rejected_connections", network.connectionsRejected.sum())
                 .field("tls_handshakes_failed", network.tlsHandshakesFailed.sum())
+                .field("expired_subkeys", stats.sum(shard -> shard.expiredParts))
                 .field("expired_keys", stats.sum(shard -> shard.expired))
                 .field("expired_time_cap_reached_count", expiryCutShort.sum())
                 .field("expire_cycle_cpu_milliseconds", TimeUnit.NANOSECONDS.toMillis(expiryNs.sum()))

@@ -53,6 +53,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     });
     private final Semaphore free = new Semaphore(MAX_WAITING);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private final ImportingSlots importing = new ImportingSlots();
     private Database database;
     private List<Item> batch = new ArrayList<>(BATCH_KEYS);
 
@@ -101,6 +102,13 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     }
 
     @Override
+    public void importingSlots(int first, int last) {
+        if (!keepsExpired) {
+            importing.add(first, last);
+        }
+    }
+
+    @Override
     public void function(byte[] code) {
         libraries.add(code);
     }
@@ -116,6 +124,9 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
 
     @Override
     public void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException {
+        if (importing.contains(key)) {
+            return;
+        }
         long version = versions.remaining() < Long.BYTES ? 0 : versions.getLong();
         if (!keepsExpired && expireAtMs >= 0 && expireAtMs < nowMs) {
             expired.incrementAndGet();

@@ -7,10 +7,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import org.json.JSONObject;
 import org.junit.jupiter.api.Test;
 
-/** The log with {@code log-format json}, as programs read it. */
+/** The formats of the log that programs read. */
 class LogFileTest {
     @Test
     void eachEventIsOneLineWithAnObject() {
@@ -30,5 +31,19 @@ class LogFileTest {
         assertEquals("some.Name", object.getString("loggerName"));
         assertTrue(object.getLong("timestamp") > 0);
         assertEquals("first\nsecond", object.getJSONObject("throwable").getString("message"));
+    }
+
+    @Test
+    void logfmtAndSyslogHaveTheLevelAndTheMessage() {
+        LoggingEvent event = new LoggingEvent(
+                "", new LoggerContext().getLogger("name"), Level.WARN, "a \"b\"\nc", null, new Object[0]);
+        event.setInstant(Instant.EPOCH);
+        long pid = ProcessHandle.current().pid();
+        assertEquals(
+                "pid=" + pid + " timestamp=\"1970-01-01T00:00:00Z\" level=warning message=\"a \\\"b\\\"\\nc\"\n",
+                new String(new Logfmt().encode(event), StandardCharsets.UTF_8));
+        assertEquals(
+                "<140>shop[" + pid + "]: a \"b\"\nc",
+                new String(new Syslog("shop", "local1").message(event), StandardCharsets.UTF_8));
     }
 }

@@ -75,9 +75,10 @@ class ConfigCommandsTest {
             assertEquals("OK", client.call("CONFIG", "SET", wish[0], wish[1]));
             assertEquals(List.of(wish[0], wish[1]), client.call("CONFIG", "GET", wish[0]));
         }
-        Err refused = (Err) client.call("CONFIG", "SET", "timeout", "5", "replica-read-only", "no");
+        Err refused = (Err) client.call("CONFIG", "SET", "timeout", "5", "cluster-replica-no-failover", "yes");
         assertTrue(refused.text()
-                .startsWith(failed("replica-read-only", "writes always go to").text()));
+                .startsWith(
+                        failed("cluster-replica-no-failover", "replicas always").text()));
         assertEquals(List.of("timeout", "0"), client.call("CONFIG", "GET", "timeout"));
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +23,8 @@ final class CrossSlotCommands {
     private static final Set<String> WRITING_FIRST_KEY = Set.of(
             "BITOP",
             "PFMERGE",
+            "CMS.MERGE",
+            "TDIGEST.MERGE",
             "SDIFFSTORE",
             "SINTERSTORE",
             "SUNIONSTORE",
@@ -49,6 +52,11 @@ final class CrossSlotCommands {
                 }
             }
             case "MSETEX" -> setEach(command, 2 + 2 * keys.length);
+            case "JSON.MSET" -> {
+                for (int i = 1; i < command.arguments().length; i += 3) {
+                    add(database, "JSON.SET", Arrays.copyOfRange(command.arguments(), i, i + 3));
+                }
+            }
             case "SMOVE" -> {
                 add(database, "SREM", keys[0], command.argument(3));
                 add(database, "SADD", keys[1], command.argument(3));

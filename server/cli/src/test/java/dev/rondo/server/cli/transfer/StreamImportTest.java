@@ -176,6 +176,32 @@ class StreamImportTest {
         }
     }
 
+    @Test
+    void aShardedTargetGetsTheWritesOfRedis8ThatCrossSlots() throws IOException, StartException {
+        try (RondoServer server = RondoServer.builder().start();
+                KeyCopier copier = new KeyCopier(at(server.port()), true);
+                StreamImport stream = new StreamImport(
+                        at(server.port()),
+                        at(server.port()),
+                        copier,
+                        COMMANDS,
+                        new Selection(DatabaseMap.parse(), false, COMMANDS));
+                RedisClient client = at(server.port()).server(0)) {
+            stream.apply(0, commands("MSETEX 2 a 1 b 2 NX PXAT 9000000000000", "JSON.MSET c $ [1] d $ 2 c $[0] 3"));
+            stream.apply(0, commands("CMS.INITBYDIM e 9 2", "CMS.INITBYDIM f 9 2", "CMS.INCRBY e x 3"));
+            stream.apply(0, commands("TDIGEST.CREATE g", "TDIGEST.ADD g 7"));
+            stream.apply(0, commands("CMS.MERGE f 1 e WEIGHTS 2", "TDIGEST.MERGE h 1 g"));
+            stream.flush();
+            stream.cleanUp();
+
+            assertEquals(Set.of("a", "b", "c", "d", "e", "f", "g", "h"), client.keys("*"));
+            assertEquals(9_000_000_000_000L, client.pexpireTime("b"));
+            assertEquals("[3]", client.eval("return redis.call('JSON.GET', KEYS[1])", 1, "c"));
+            assertEquals(List.of(6L), client.cmsQuery("f", "x"));
+            assertEquals(7, client.tdigestMax("h"));
+        }
+    }
+
     private static Remote at(int port) {
         return new Remote(new HostAndPort("127.0.0.1", port), null, null, null);
     }

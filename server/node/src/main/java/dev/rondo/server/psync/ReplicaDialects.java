@@ -36,13 +36,21 @@ final class ReplicaDialects {
         if (FIELD_EXPIRIES.contains(name)) {
             return dialect != Dialect.REDIS_7_2;
         }
-        if (name.equals("GEOSEARCHSTORE") && hasWord(effect, 3, "BYPOLYGON")) {
+        if (needsValkey9(name, effect)) {
             return dialect == Dialect.RONDO || dialect == Dialect.VALKEY_9;
         }
-        if (name.startsWith("JSON.") || name.startsWith("BF.")) {
+        if (name.startsWith("JSON.") || name.equals("BF.MADD")) {
             return dialect.hasRedis8() || dialect == Dialect.VALKEY_9;
         }
         return dialect.hasRedis8() || !needsRedis8(name, effect);
+    }
+
+    private static boolean needsValkey9(String name, SourceCommand effect) {
+        return switch (name) {
+            case "BF.INSERT", "BF.LOAD" -> true; // as effects, both create Valkey's kind of filter
+            case "GEOSEARCHSTORE" -> hasWord(effect, 3, "BYPOLYGON");
+            default -> false;
+        };
     }
 
     private static boolean needsRedis8(String name, SourceCommand effect) {

@@ -3,11 +3,17 @@ package dev.rondo.server.command;
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.encoding.LongDouble;
 import dev.rondo.server.resp.Ascii;
+import java.math.BigInteger;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses numbers in command arguments and reports Redis's error messages. Pure functions. */
 public final class Arguments {
+    private static final Pattern C_INTEGER = Pattern.compile("\\s*+([+-]?)(\\d++)");
+    private static final int MAX_C_INTEGER_BYTES = 1024;
+
     private Arguments() {}
 
     /** Parses an integer by the rules of Redis's string2ll. Returns null if {@code bytes} is not an integer. */
@@ -41,6 +47,27 @@ public final class Arguments {
             throw new CommandException(error);
         }
         return value;
+    }
+
+    /**
+     * Parses an unsigned integer of 64 bits. Like Redis, it accepts whatever C's {@code strtoull} accepts, except for a
+     * plain negative integer. A zero byte ends the number.
+     *
+     * @throws CommandException with {@code error} for any other argument
+     */
+    public static long toUnsignedLong(byte[] bytes, String error) {
+        if (Ascii.isLong(bytes) && bytes[0] != '-') {
+            return Ascii.toLong(bytes);
+        }
+        Matcher number = C_INTEGER.matcher(bytes.length > MAX_C_INTEGER_BYTES ? "" : Ascii.cString(bytes));
+        if (!number.matches() || bytes[0] == '-' && Ascii.isLong(bytes, 0, number.end())) {
+            throw new CommandException(error);
+        }
+        BigInteger magnitude = new BigInteger(number.group(2));
+        if (magnitude.bitLength() > Long.SIZE) {
+            throw new CommandException(error);
+        }
+        return number.group(1).equals("-") ? -magnitude.longValue() : magnitude.longValue();
     }
 
     /**

@@ -9,6 +9,9 @@ import java.util.List;
  * @param version as one number: 80800 is 8.8.0
  */
 public record RedisModule(String name, int version) {
+    /** The modules that come with Redis have its version. */
+    public static final int BUNDLED_VERSION = 80800;
+
     /** Writes the reply of MODULE LIST. */
     public static void reply(ReplyWriter reply, List<RedisModule> modules) {
         reply.array(modules.size());

@@ -66,26 +66,9 @@ public record ScanOptions(long count, @Nullable Glob pattern, @Nullable String t
         return true;
     }
 
-    /** Parses a cursor as C's strtoull does, but refuses a plain negative integer. A zero byte ends the number. */
+    /** Parses a cursor, which is an unsigned number. */
     public static long cursor(byte[] text) {
-        String digits = Ascii.cString(text);
-        if (digits.startsWith("-") && Ascii.isLong(Ascii.bytes(digits))) {
-            throw new CommandException("ERR invalid cursor");
-        }
-        digits = digits.stripLeading();
-        boolean negative = digits.startsWith("-");
-        if (negative || digits.startsWith("+")) {
-            digits = digits.substring(1);
-        }
-        if (digits.isEmpty() || !digits.chars().allMatch(c -> c >= '0' && c <= '9')) {
-            throw new CommandException("ERR invalid cursor");
-        }
-        try {
-            long value = Long.parseUnsignedLong(digits);
-            return negative ? -value : value;
-        } catch (NumberFormatException e) {
-            throw new CommandException("ERR invalid cursor");
-        }
+        return Arguments.toUnsignedLong(text, "ERR invalid cursor");
     }
 
     boolean matches(byte[] name) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.rdb;
 
 import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes;
 import java.util.function.Consumer;
 
 /**
@@ -51,9 +52,13 @@ public final class ModuleWriter {
     }
 
     /** Writes a string that can be huge. Snapshots and full syncs share its chunks, and make no copy. */
-    public void writeString(ChunkedString value) {
-        out.writeLength(STRING);
-        chunks.accept(value);
+    public void writeString(StringBytes value) {
+        if (value instanceof ChunkedString chunked) {
+            out.writeLength(STRING);
+            chunks.accept(chunked);
+        } else {
+            writeString(value.toByteArray());
+        }
     }
 
     /** Ends the value. */

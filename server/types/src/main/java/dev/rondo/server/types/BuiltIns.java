@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
-/** Registers the data types and their commands. The rest of the server uses no other class of these packages. */
+/** Registers the classic data types and their commands. A node uses no other class of these packages. */
 public final class BuiltIns {
     /** The types besides strings. */
     public static final List<TypeDefinition<?>> DEFINITIONS =

@@ -1,11 +1,8 @@
 package dev.rondo.server.modules.array;
 
+import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.math.BigInteger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** The indexes of arrays: unsigned numbers of 64 bits. Pure functions. */
 final class Indexes {
@@ -15,37 +12,21 @@ final class Indexes {
     /** Follows the last index. Only a length or a cursor can have this value. */
     static final long END = -1;
 
-    private static final Pattern C_NUMBER = Pattern.compile("\\s*+([+-]?)(\\d++)");
-    private static final int MAX_CHARS = 1024;
+    private static final String INVALID = "ERR invalid array index";
 
     private Indexes() {}
 
     static long parse(byte[] text) {
         long index = parseCursor(text);
         if (index == END) {
-            throw invalid();
+            throw new CommandException(INVALID);
         }
         return index;
     }
 
-    /** Like Redis, accepts whatever C's {@code strtoull} accepts, except for an ordinary negative number. */
+    /** Also accepts {@link #END}. */
     static long parseCursor(byte[] text) {
-        if (Ascii.isLong(text) && text[0] != '-') {
-            return Ascii.toLong(text);
-        }
-        Matcher number = C_NUMBER.matcher(text.length > MAX_CHARS ? "" : Ascii.cString(text));
-        if (!number.matches() || text[0] == '-' && Ascii.isLong(text, 0, number.end())) {
-            throw invalid();
-        }
-        BigInteger magnitude = new BigInteger(number.group(2));
-        if (magnitude.bitLength() > Long.SIZE) {
-            throw invalid();
-        }
-        return number.group(1).equals("-") ? -magnitude.longValue() : magnitude.longValue();
-    }
-
-    private static CommandException invalid() {
-        return new CommandException("ERR invalid array index");
+        return Arguments.toUnsignedLong(text, INVALID);
     }
 
     static boolean isBelow(long index, long other) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.modules.array;
 
+import static dev.rondo.server.encoding.LongDouble.ZERO;
+
 import dev.rondo.server.encoding.LongDouble;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
@@ -16,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * @param special what a {@link LongDouble} can't be: an infinity, NaN or minus zero. It is 0 for any other number
  */
 record Numeral(LongDouble finite, double special) {
-    private static final LongDouble ZERO = LongDouble.ofLong(0);
     private static final LongDouble MIN_LONG = LongDouble.ofLong(Long.MIN_VALUE);
     private static final LongDouble MAX_LONG = LongDouble.ofLong(Long.MAX_VALUE);
     private static final Pattern FRACTION = Pattern.compile("-?\\d++\\.\\d++");
@@ -65,7 +66,7 @@ record Numeral(LongDouble finite, double special) {
     }
 
     boolean isBelow(Numeral other) {
-        return special == other.special ? finite.compareWith(other.finite) < 0 : special < other.special;
+        return special == other.special ? finite.isLessThan(other.finite) : special < other.special;
     }
 
     boolean fitsLong() {

@@ -1,7 +1,6 @@
 package dev.rondo.server.modules.filters;
 
 import dev.rondo.server.datatype.ValueDigest;
-import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.rdb.ModuleWriter;
 
@@ -31,11 +30,7 @@ interface FieldWriter {
 
         @Override
         public void writeString(StringBytes value) {
-            if (value instanceof ChunkedString chunks) {
-                out.writeString(chunks);
-            } else {
-                out.writeString(value.toByteArray());
-            }
+            out.writeString(value);
         }
     }
 

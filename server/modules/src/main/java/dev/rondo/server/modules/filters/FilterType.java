@@ -50,7 +50,7 @@ public final class FilterType<V extends Value & FieldWriter.Source> implements T
 
     @Override
     public RedisModule module() {
-        return new RedisModule("bf", 80800);
+        return new RedisModule("bf", RedisModule.BUNDLED_VERSION);
     }
 
     @Override

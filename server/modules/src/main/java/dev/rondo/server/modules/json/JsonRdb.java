@@ -1,7 +1,5 @@
 package dev.rondo.server.modules.json;
 
-import dev.rondo.server.encoding.ChunkedString;
-import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.rdb.ModuleReader;
 import dev.rondo.server.rdb.ModuleWriter;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -52,12 +50,7 @@ final class JsonRdb {
     }
 
     static void save(JsonDocument document, ModuleWriter out) {
-        StringBytes text = JsonWriter.text(document.root());
-        if (text instanceof ChunkedString chunks) {
-            out.writeString(chunks);
-        } else {
-            out.writeString(text.toByteArray());
-        }
+        out.writeString(JsonWriter.text(document.root()));
     }
 
     static JsonDocument load(ModuleReader in) throws RdbFormatException {

@@ -15,7 +15,7 @@ public enum JsonType implements TypeDefinition<JsonDocument> {
     JSON;
 
     private static final String NAME = "ReJSON-RL";
-    private static final RedisModule MODULE = new RedisModule("ReJSON", 80800);
+    private static final RedisModule MODULE = new RedisModule("ReJSON", RedisModule.BUNDLED_VERSION);
     private static final ValueCodec<JsonDocument> CODEC = new ModuleCodec<>(
             new ModuleId(NAME, JsonRdb.WRITTEN_VERSION), JsonRdb.NEWEST_VERSION, JsonRdb::save, JsonRdb::load);
 

@@ -19,6 +19,7 @@ import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -30,8 +31,6 @@ final class DumpCommands {
     private static final byte[] ABSTTL = Ascii.bytes("ABSTTL");
     private static final long NOT_GIVEN = -1;
     private static final long MAX_FREQUENCY = 255;
-    /** The last RDB type of Redis 7.4. */
-    private static final int LAST_TYPE_OF_OLDER_NODES = 25;
 
     private DumpCommands() {}
 
@@ -136,7 +135,7 @@ final class DumpCommands {
     /** The client's payload may have an encoding that older nodes can't read. Ours is the oldest that fits. */
     private static byte[] forOlderNodes(Call call, Object value, int givenBytes) {
         int type = RdbWriter.typeOf(value);
-        if (type == ModuleId.RDB_TYPE || type > LAST_TYPE_OF_OLDER_NODES) {
+        if (type == ModuleId.RDB_TYPE || type > RdbReader.LAST_TYPE_OF_REDIS_7) {
             call.requireUpgradedCluster();
         }
         call.requireWorkingRoom(2L * givenBytes);

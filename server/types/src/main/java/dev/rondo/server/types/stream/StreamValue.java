@@ -473,7 +473,7 @@ public final class StreamValue extends Value {
     }
 
     /** A copy without producers. Released entries belong to a consumer "released", and anyone can claim them. */
-    public StreamValue forOlderServers() {
+    StreamValue forOlderServers() {
         StreamValue copy = copy();
         copy.producers = null;
         for (StreamGroup group : copy.groups()) {

@@ -61,12 +61,14 @@ install_references() {
     find_references
     [ -z "$redis8" ] || install_reference redis-server 8.8
     [ -z "$valkey" ] || install_reference valkey-server 9.1
-    echo "Redis 8.8 and Valkey 9.1 are installed."
+    find_newer_redis_py
+    [ -z "$python_resp3" ] || install_reference redis-py 7.4
+    echo "Redis 8.8, Valkey 9.1 and redis-py 7.4 are installed."
 }
 
 # Each gets a folder of its own, because Valkey brings a redis-server too: install_reference PACKAGE VERSION
 install_reference() {
-    command -v micromamba >/dev/null || fail "micromamba is missing. Install it, or put $1 $2 on the PATH."
+    command -v micromamba >/dev/null || fail "$1 $2 can't be installed: micromamba is missing. The servers may also be on the PATH."
     echo "Installing $1 $2 from conda-forge..." >&2
     mkdir -p "$root/target"
     timeout -k 5 180 micromamba create -q -y -p "$root/target/$1" -c conda-forge "$1=$2" \
@@ -113,13 +115,15 @@ install_python_client() {
         python_client="Not tried: redis-py and Celery. For that, install python3-redis, 4.1 or newer, and python3-celery."
 }
 
-# Installs a redis-py that speaks RESP3, for ModulesIT. Sets $python_resp3 to why it is not tried, or to nothing.
-install_newer_redis_py() {
+# Finds a redis-py that speaks RESP3, for ModulesIT. Sets $python_resp3 to why it is not tried, or to nothing.
+find_newer_redis_py() {
     python_resp3=
-    [ -n "$python_client" ] || [ -d "$root/target/redis-py/redis" ] ||
-        timeout -k 5 60 "$RONDO_PYTHON" -m pip install -q --retries 0 --no-deps --target "$root/target/redis-py" \
-            redis==8.1.0 >"$root/target/pip.log" 2>&1 </dev/null ||
-        python_resp3="Not tried: redis-py with RESP3. pip could not install it; see $root/target/pip.log"
+    python=$root/target/redis-py/bin/python3
+    if "$python" -c 'import redis' 2>/dev/null; then
+        export RONDO_PYTHON_RESP3="$python"
+    else
+        python_resp3="Not tried: redis-py with RESP3. ./rondo references installs a version that has it."
+    fi
 }
 
 # Sets $RONDO_PYTHON to a Python that has some modules: find_python MODULE,...

@@ -1,14 +1,11 @@
 package dev.rondo.compat.clients;
 
-import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.protocol.ProtocolVersion;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
@@ -91,16 +88,16 @@ class ModulesIT {
         }
     }
 
-    /** Debian's redis-py has no RESP3. {@code ./rondo test} installs a newer one, or says that it could not. */
+    /** Debian's redis-py has no RESP3. {@code ./rondo test} finds a newer one, or says that there is none. */
     @Test
     @Tag("python")
     void redisPyMakesItsCalls() {
-        Path newer = RepositoryRoot.find().resolve("target/redis-py");
-        List<String> protocols = Files.exists(newer.resolve("redis")) ? List.of("2", "3") : List.of("2");
-        ProcessBuilder program = ClientScript.program(
-                "python", ClientScript.PYTHON, "modules.py", portOf(plain), portOf(cluster.node(0)));
+        String newer = System.getenv("RONDO_PYTHON_RESP3");
+        String python = newer == null ? ClientScript.PYTHON : newer;
+        List<String> protocols = newer == null ? List.of("2") : List.of("2", "3");
+        ProcessBuilder program =
+                ClientScript.program("python", python, "modules.py", portOf(plain), portOf(cluster.node(0)));
         program.command().addAll(protocols);
-        program.environment().put("PYTHONPATH", newer.toString());
         try (ClientScript script = ClientScript.start(program)) {
             script.awaitChecks(protocols.size() * CHECKS_PER_PROTOCOL);
         }

@@ -29,6 +29,11 @@ public record Command(List<String> args, ReplyRule rule) {
         return name().equals("AUTH") || name().equals("HELLO");
     }
 
+    /** Whether this is a login. If it fails in a transaction, the model's reply to EXEC is incomplete. */
+    boolean hasPassword() {
+        return name().equals("AUTH") || name().equals("HELLO") && has("AUTH");
+    }
+
     /** Whether an argument matches a regular expression, in any case. */
     boolean has(String expression) {
         return args.stream()

@@ -4,6 +4,7 @@ import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -105,13 +106,15 @@ public final class EpisodeRunner {
         List<Step> sent = new ArrayList<>();
         boolean[] inTransaction = new boolean[Step.CONNECTIONS];
         for (Step step : steps) {
-            String name = step.command().name();
-            boolean isNested = inTransaction[step.connection()] && (name.equals("MULTI") || name.equals("WATCH"));
-            Optional<String> reason = kind == Model.VALKEY && isNested
-                    ? Optional.of(ValkeyDifferences.NESTING)
-                    : differences.reasonToAvoid(step.command());
+            boolean aborts = kind == Model.VALKEY
+                    && inTransaction[step.connection()]
+                    && ValkeyDifferences.abortsTransaction(step.command());
+            Optional<String> reason =
+                    aborts ? Optional.of(ValkeyDifferences.NESTING) : differences.reasonToAvoid(step.command());
             reason.ifPresent(text -> explained.merge("not sent: " + text, 1, Integer::sum));
-            sent.add(reason.isPresent() ? new Step(step.connection(), PING) : step);
+            boolean isUnanswered =
+                    inTransaction[step.connection()] && step.command().hasPassword();
+            sent.add(reason.isPresent() || isUnanswered ? new Step(step.connection(), PING) : step);
             inTransaction[step.connection()] = step.command().leavesTransactionOpen(inTransaction[step.connection()]);
         }
         return sent;
@@ -207,10 +210,11 @@ public final class EpisodeRunner {
             RespConnection candidate,
             ReplyComparison comparison,
             boolean hidesAChange) {
+        List<Reply> replies = readFromCandidate(candidate, pipeline.size());
         for (int i = 0; i < pipeline.size(); i++) {
             Command command = pipeline.get(i).command();
             Reply expected = readFromModel(model, command);
-            Reply actual = readOrFailure(candidate);
+            Reply actual = replies.get(i);
             Optional<String> difference = comparison.difference(command, expected, actual);
             if (difference.isPresent()) {
                 if (hidesAChange && isRefusedOnlyBy(actual, expected, command)) {
@@ -242,16 +246,20 @@ public final class EpisodeRunner {
     }
 
     /**
-     * Reads a reply of the candidate. A missing or invalid reply becomes an error reply, which counts as a difference.
+     * Reads all replies before any is compared, so that no command still runs when the next episode begins. A missing
+     * or invalid reply becomes an error reply, which counts as a difference.
      */
-    private static Reply readOrFailure(RespConnection candidate) {
+    private static List<Reply> readFromCandidate(RespConnection candidate, int count) {
+        List<Reply> replies = new ArrayList<>();
         try {
-            return candidate.read();
-        } catch (UncheckedIOException e) {
-            return Reply.error("(no reply: " + e.getMessage() + ")");
-        } catch (IllegalStateException | NumberFormatException e) {
-            return Reply.error("(not RESP: " + e.getMessage() + ")");
+            while (replies.size() < count) {
+                replies.add(candidate.read());
+            }
+        } catch (UncheckedIOException | IllegalStateException | NumberFormatException e) {
+            String kind = e instanceof UncheckedIOException ? "(no reply: " : "(not RESP: ";
+            replies.addAll(Collections.nCopies(count - replies.size(), Reply.error(kind + e.getMessage() + ")")));
         }
+        return replies;
     }
 
     private Optional<Mismatch> compareEnds(List<Step> steps, Side model, Side candidate) {

@@ -206,14 +206,21 @@ final class KeyspaceComparison {
         boolean isExact = kind != Model.OLDER_REDIS && origin == Origin.COMMANDS;
         return switch (type) {
             case "string" ->
-                (expected, actual) ->
-                        (kind == Model.REDIS ? or("raw", "embstr") : or("embstr", "raw")).same(expected, actual)
-                                || origin == Origin.EFFECTS && sameOrShorter(expected, actual);
+                (expected, actual) -> stringEncodings().same(expected, actual)
+                        || origin == Origin.EFFECTS && sameOrShorter(expected, actual);
             case "hash" -> kind == Model.VALKEY ? or("hashtable", "listpack(ex)?") : or("listpackex", "listpack");
             case "zset" -> key.startsWith(SortFamily.ZSETS) ? or("skiplist", "listpack") : ReplyRule.EXACT;
             case "set" -> isExact ? ReplyRule.EXACT : or("hashtable", "listpack");
             case "list" -> isExact ? ReplyRule.EXACT : or("quicklist", "listpack");
             default -> ReplyRule.EXACT;
+        };
+    }
+
+    private ReplyRule stringEncodings() {
+        return switch (kind) {
+            case OLDER_REDIS -> or("embstr", "raw");
+            case REDIS -> or("raw", "embstr");
+            case VALKEY -> or("embstr", "raw|int");
         };
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class Minimiser {
     private static final int MAX_PLAYS = 3000;
     /** On a busy cluster, one play can take a second. */
-    private static final long MAX_NS = TimeUnit.SECONDS.toNanos(30);
+    private static final long MAX_NS = TimeUnit.SECONDS.toNanos(Long.getLong("rondo.minimiser.seconds", 30));
 
     private static final List<String> SIMPLER_ARGUMENTS = List.of("a", "1", "");
 

@@ -19,13 +19,15 @@ import java.util.function.Predicate;
  */
 final class ValkeyDifferences {
     private static final String WORDS = "Some errors have other words.";
-    static final String NESTING = "MULTI and WATCH inside a transaction abort it.";
+    static final String NESTING = "MULTI, WATCH and CLIENT REPLY inside a transaction abort it.";
     private static final String EVENTS = "HGETEX reports key misses, and MSETEX reports `set` before `expire`.";
     private static final String PAST_TIMES = "An expiry time in the past causes the event `expired` instead of `del`.";
     private static final String DUMPS = "RESTORE refuses the DUMP of a hash with expiring fields from Redis or Rondo.";
 
     static final List<Known> KNOWN = List.of(
-            new Known("Longer strings have the encoding `embstr`.", encodings("embstr", "raw")),
+            new Known(
+                    "Longer strings, and integers that a script has written, have the encoding `embstr`.",
+                    encodings("embstr", "raw|int")),
             new Known(
                     "A hash with expiring fields has the encoding `hashtable`.",
                     encodings("hashtable", "listpack(ex)?")),
@@ -90,6 +92,10 @@ final class ValkeyDifferences {
                             || command.name().matches("Z.*|GEO.*") && command.has("\\(?(-?0x| ).*")));
 
     private ValkeyDifferences() {}
+
+    static boolean abortsTransaction(Command command) {
+        return command.name().matches("MULTI|WATCH") || isSubcommand(command, "CLIENT", "REPLY");
+    }
 
     /** Matches the events that may differ. */
     static Predicate<String> events(List<Step> pipeline) {

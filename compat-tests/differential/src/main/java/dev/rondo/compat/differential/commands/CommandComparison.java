@@ -19,9 +19,12 @@ public final class CommandComparison {
     private static final List<String> FIELDS =
             List.of("name", "arity", "flags", "first key", "last key", "step", "categories", "tips", "key specs");
 
-    /** A full node accepts subscriptions, because the gateway must be able to renew those of its clients. */
-    private static final Map<String, String> OF_REDIS = Map.of("flags", "psubscribe ssubscribe subscribe");
-
+    /**
+     * A full node accepts subscriptions, because the gateway must be able to renew those of its clients. Users belong
+     * to the whole cluster, so clients need not change them at every node.
+     */
+    private static final Map<String, String> OF_REDIS =
+            Map.of("flags", "psubscribe ssubscribe subscribe", "tips", "acl|deluser acl|setuser");
     /** The commands that an older Redis describes in another way than Redis 8.8, by field. */
     private static final Map<String, String> OF_OLDER_REDIS = Map.of(
             "arity",
@@ -55,7 +58,7 @@ public final class CommandComparison {
             memory|malloc-stats memory|purge script|exists script|flush
             """,
             "tips",
-            "hpttl httl",
+            "acl|deluser acl|setuser hpttl httl",
             "key specs",
             "hgetex hsetex");
 

@@ -7,6 +7,7 @@ import dev.rondo.compat.testkit.ServerPair;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,7 +55,6 @@ class DebugIT {
                 "set",
                 "map",
                 "attrib",
-                "push",
                 "verbatim",
                 "true",
                 "false",
@@ -66,6 +66,13 @@ class DebugIT {
         model.command("HELLO", "3");
         candidate.command("HELLO", "3");
         bothAnswerAlike("DEBUG", "PROTOCOL", type);
+    }
+
+    @Test
+    @Tag("redis8")
+    void aPushFollowsTheReply() {
+        everyTypeOfReplyCanBeAskedFor("push");
+        assertEquals(model.read(), candidate.read());
     }
 
     @Test

@@ -11,6 +11,9 @@ import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -18,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What DUMP gives on one server RESTORE takes on the other, in both directions; damage is refused and harms nobody. */
 class DumpIT {
     private static final int DAMAGES = 200;
+    private static final String NO_CHECKSUM = "\0".repeat(Long.BYTES);
 
     @RegisterExtension
     static final ServerPair SERVERS = new ServerPair();
@@ -60,11 +64,23 @@ class DumpIT {
         Random random = new Random(value.ordinal());
         Reply refusal = Reply.error("ERR DUMP payload version or checksum are wrong");
         for (int i = 0; i < DAMAGES; i++) {
-            String damaged = damaged(payload, random);
+            String damaged = Stream.generate(() -> damaged(payload, random))
+                    .filter(each -> !each.endsWith(NO_CHECKSUM))
+                    .findFirst()
+                    .orElseThrow();
             assertEquals(refusal, restore(candidate, "copy", damaged), () -> Escaped.quoted(damaged));
             assertEquals(refusal, restore(model, "copy", damaged), () -> Escaped.quoted(damaged));
         }
         assertEquals(Reply.integer(0), candidate.command("EXISTS", "copy"));
+    }
+
+    @Test
+    @Tag("redis8")
+    void aChecksumOfZeroIsNotChecked() {
+        for (RespConnection server : List.of(model, candidate)) {
+            assertEquals(Reply.status("OK"), restore(server, "key", "\0\1v\12\0" + NO_CHECKSUM));
+            assertEquals(Reply.bulk("v"), server.command("GET", "key"));
+        }
     }
 
     /** Only Rondo is asked: a redis-server that trusts its payloads may not survive this. */

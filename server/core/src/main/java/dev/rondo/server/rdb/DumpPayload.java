@@ -81,6 +81,13 @@ public final class DumpPayload {
                 && littleEndian(payload, checksum, Long.BYTES) == Crc64.update(0, payload, 0, checksum);
     }
 
+    /** Whether the version is supported and the checksum is zero. Redis 8 restores such a payload unchecked. */
+    public static boolean lacksChecksum(byte[] payload) {
+        return payload.length >= FOOTER_BYTES
+                && RdbReader.supports(versionOf(payload))
+                && littleEndian(payload, payload.length - Long.BYTES, Long.BYTES) == 0;
+    }
+
     /** Returns the RDB version in the footer. */
     public static int versionOf(byte[] payload) {
         return (int) littleEndian(payload, payload.length - FOOTER_BYTES, VERSION_BYTES);

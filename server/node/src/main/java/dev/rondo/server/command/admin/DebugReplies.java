@@ -65,9 +65,9 @@ final class DebugReplies {
         if (!resp3) {
             throw new CommandException("ERR RESP2 is not supported by this command");
         }
+        reply.bulk("Some real reply following the push reply"); // since Redis 7.2, the push comes second
         reply.push(2);
         reply.bulk("server-cpu-usage");
         reply.integer(42);
-        reply.bulk("Some real reply following the push reply");
     }
 }

@@ -112,6 +112,8 @@ final class DumpCommands {
         }
         if (!call.mustObey() && !call.databases().isUpgraded()) {
             payload = forOlderNodes(call, value, payload.length);
+        } else if (DumpPayload.lacksChecksum(payload)) { // Valkey and Redis 7 would refuse the effect
+            payload = encoded(call, value, payload.length);
         }
         long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.agreedNowMs();
         DataType<?> former = call.typeOf(call.slotOf(key), key);
@@ -138,6 +140,10 @@ final class DumpCommands {
         if (type == ModuleId.RDB_TYPE || type > RdbReader.LAST_TYPE_OF_REDIS_7) {
             call.requireUpgradedCluster();
         }
+        return encoded(call, value, givenBytes);
+    }
+
+    private static byte[] encoded(Call call, Object value, int givenBytes) {
         call.requireWorkingRoom(2L * givenBytes);
         return DumpPayload.of(value);
     }
@@ -153,7 +159,7 @@ final class DumpCommands {
     }
 
     private static Object parse(Call call, byte[] payload) {
-        if (!DumpPayload.isIntact(payload)) {
+        if (!DumpPayload.lacksChecksum(payload) && !DumpPayload.isIntact(payload)) {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
         try {

@@ -17,8 +17,9 @@ final class Logfmt extends EncoderBase<ILoggingEvent> {
                     case Level.INFO_INT -> "notice";
                     default -> "warning";
                 };
+        String message = JsonEscapeUtil.jsonEscapeString(LogFile.text(event)).replace("\\/", "/");
         String line = "pid=" + ProcessHandle.current().pid() + " timestamp=\"" + event.getInstant() + "\" level="
-                + level + " message=\"" + JsonEscapeUtil.jsonEscapeString(LogFile.text(event)) + "\"\n";
+                + level + " message=\"" + message + "\"\n";
         return line.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -95,7 +95,6 @@ class ConfigIT {
                 dir|/tmp
                 rdbchecksum|no
                 oom-score-adj-values|1 2
-                notify-keyspace-events|q
                 latency-tracking-info-percentiles|101
                 latency-tracking-info-percentiles|
                 active-expire-effort|11

@@ -129,7 +129,7 @@ public final class EpisodeRunner {
         int from = 0;
         while (from < steps.size()) {
             int connection = steps.get(from).connection();
-            int to = endOfPipeline(steps, from);
+            int to = endOfPipeline(steps, from, kind);
             List<Step> pipeline = steps.subList(from, to);
             send(pipeline, model.client(connection));
             send(pipeline, candidate.client(connection));
@@ -186,12 +186,14 @@ public final class EpisodeRunner {
         return KeyspaceEventLog.difference(lastIndex, expected, actual);
     }
 
-    private static int endOfPipeline(List<Step> steps, int from) {
+    private static int endOfPipeline(List<Step> steps, int from, Model kind) {
         int connection = steps.get(from).connection();
         int to = from + 1;
         while (to < steps.size()
                 && to - from < LONGEST_PIPELINE
                 && steps.get(to).connection() == connection
+                && !(kind == Model.VALKEY
+                        && ValkeyDifferences.mayStall(steps.get(to - 1).command()))
                 && !steps.get(to).command().mayLogIn()) {
             to++;
         }

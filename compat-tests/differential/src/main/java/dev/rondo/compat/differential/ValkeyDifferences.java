@@ -22,6 +22,7 @@ final class ValkeyDifferences {
     static final String NESTING = "MULTI, WATCH and CLIENT REPLY inside a transaction abort it.";
     private static final String EVENTS = "HGETEX reports key misses, and MSETEX reports `set` before `expire`.";
     private static final String PAST_TIMES = "An expiry time in the past causes the event `expired` instead of `del`.";
+    private static final String STALLS = "A long pipeline can stall after a command that has blocked.";
     private static final String DUMPS = "RESTORE refuses the DUMP of a hash with expiring fields from Redis or Rondo.";
 
     static final List<Known> KNOWN = List.of(
@@ -82,6 +83,9 @@ final class ValkeyDifferences {
                     "BITFIELD refuses a type with a zero byte.",
                     command -> command.name().startsWith("BITFIELD") && command.has("[iu]\\d+\0.*")),
             new Avoided(
+                    "The score -0 keeps its sign if the same ZADD adds a long member.",
+                    command -> command.name().equals("ZADD") && command.has("-0(\\.0*)?") && command.has(".{65,}")),
+            new Avoided(
                     "An ACL selector loses the byte 255.",
                     command -> isSubcommand(command, "ACL", "SETUSER")
                             && command.has("\\(.*")
@@ -92,6 +96,11 @@ final class ValkeyDifferences {
                             || command.name().matches("Z.*|GEO.*") && command.has("\\(?(-?0x| ).*")));
 
     private ValkeyDifferences() {}
+
+    /** Whether the command may block, and so must be the last one of its pipeline. */
+    static boolean mayStall(Command command) {
+        return command.name().matches("B[LRZ].*|XREAD.*");
+    }
 
     static boolean abortsTransaction(Command command) {
         return command.name().matches("MULTI|WATCH") || isSubcommand(command, "CLIENT", "REPLY");
@@ -110,7 +119,7 @@ final class ValkeyDifferences {
 
     /** All reasons, for the comparison with the page. */
     static Set<String> reasons() {
-        Set<String> reasons = new TreeSet<>(List.of(NESTING, EVENTS, PAST_TIMES, DUMPS));
+        Set<String> reasons = new TreeSet<>(List.of(NESTING, EVENTS, PAST_TIMES, DUMPS, STALLS));
         KNOWN.forEach(known -> reasons.add(known.reason()));
         AVOIDED.forEach(avoided -> reasons.add(avoided.reason()));
         return reasons;

@@ -220,6 +220,15 @@ public final class Call extends Invocation {
         }
     }
 
+    /** Rejects the command if one value would exceed the node's limit. A cache would evict all its keys for it. */
+    public void requireFit(long valueBytes) {
+        if (valueBytes > MemoryBudget.UNRESERVED_BYTES
+                && !mustObey()
+                && valueBytes > databases().memory().nominalLimitBytes()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
     /** As {@link #requireRoom}, for memory that the command needs only while it runs, and only on this node. */
     public void requireWorkingRoom(long bytes) {
         if (!mustObey()) {

@@ -40,6 +40,8 @@ public enum Flag {
     NEW_EFFECT,
     /** It reads or changes every database, so its user needs the rule "alldbs". */
     ALL_DATABASES,
+    /** It reads the selected database, although it neither names keys nor runs on all slots. */
+    READS_DATABASE,
     /** It waits for another server. */
     NETWORK_IO,
     /** Its first argument is the database for later commands. */

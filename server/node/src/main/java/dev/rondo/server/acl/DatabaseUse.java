@@ -25,7 +25,7 @@ public interface DatabaseUse {
         if (spec.databaseArguments().length > 0) {
             return namedAt(spec.databaseArguments());
         }
-        if (!spec.hasRealKeys() && !spec.isWholeKeyspace()) {
+        if (!spec.hasRealKeys() && !spec.isWholeKeyspace() && !spec.is(Flag.READS_DATABASE)) {
             return NONE;
         }
         return (allowed, selected, arguments) -> {

@@ -9,6 +9,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.modules.array.ArrayValue.Element;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -16,11 +17,17 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BinaryOperator;
 import java.util.function.LongBinaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /** AROP: reduces a range of an array to one number. Operations on numbers skip all other elements. */
 final class ArrayAggregates {
+    /** A number such as 1e-4900 is short, but needs arithmetic with thousands of digits. */
+    private static final Pattern EXTREME = Pattern.compile("[+-]?[\\d.]++[eE][+-]?0*+\\d{4}");
+
+    private static final int MAX_EXTREMES = 4096;
+
     private enum Operation {
         SUM,
         MIN,
@@ -79,6 +86,16 @@ final class ArrayAggregates {
     }
 
     private static Stream<Numeral> numbers(Stream<byte[]> elements) {
-        return elements.map(Numeral::parse).filter(Objects::nonNull);
+        int[] extremes = {0};
+        return elements.map(element -> {
+                    if (!Ascii.isLong(element)
+                            && EXTREME.matcher(PosixRegex.textOf(element)).matches()
+                            && ++extremes[0] > MAX_EXTREMES) {
+                        throw new CommandException(
+                                "ERR too much work: too many numbers have an exponent of four digits");
+                    }
+                    return Numeral.parse(element);
+                })
+                .filter(Objects::nonNull);
     }
 }

@@ -26,9 +26,6 @@ final class ArraySearch {
     private static final int MAX_REGEX_BYTES = 2048;
     private static final int MAX_KEYWORD_BYTES = 16;
 
-    /** A short request can multiply the work for each byte by a million. So the total has a limit. */
-    private static final long MAX_STEPS = 1L << 29;
-
     /** About the memory of a compiled expression and of its search, for each symbol. */
     private static final long REGEX_BYTES_PER_SYMBOL = 200;
 
@@ -203,7 +200,7 @@ final class ArraySearch {
 
     private void spend(long more) {
         steps += more;
-        if (steps > MAX_STEPS) {
+        if (steps > BoundedRegex.MAX_STEPS) {
             throw new CommandException("ERR the search would take too long: use a smaller range or simpler patterns");
         }
     }

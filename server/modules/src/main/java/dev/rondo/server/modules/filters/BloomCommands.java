@@ -14,6 +14,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.replyItemError;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
 import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
+import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.room;
 import static dev.rondo.server.modules.filters.FilterCommands.valueOrNull;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
@@ -101,14 +102,18 @@ final class BloomCommands {
         BloomFilter filter = Call.valueOf(entry, BloomFilter.class);
         List<byte[]> effect = effect(call, "BF.MADD");
         int withoutItems = effect.size();
+        Work work = new Work(call);
         int at = options.firstItem();
         for (boolean isFull = false; at < call.count() && !isFull; at++) {
-            Insertion result = filter.add(call.argument(at), room(call));
+            Insertion result = work.trySpend(filter.steps())
+                    ? filter.add(call.argument(at), room(call, filter))
+                    : Insertion.NO_TIME;
             switch (result) {
                 case ADDED, PRESENT -> call.reply().bool(result == Insertion.ADDED);
                 case FULL -> replyItemError(call, "ERR non scaling filter is full");
                 case TOO_LARGE -> call.reply().error("ERR problem inserting into filter");
                 case NO_MEMORY -> call.reply().error(Errors.OUT_OF_MEMORY);
+                case NO_TIME -> call.reply().error(Work.TOO_MUCH);
             }
             if (result == Insertion.ADDED) {
                 effect.add(call.argument(at));
@@ -124,6 +129,7 @@ final class BloomCommands {
 
     private static Consumer<byte[]> lookUp(Call call) {
         BloomFilter filter = valueOrNull(call.read(call.argument(1)), BloomFilter.class);
+        Work.admit(call, 1, item -> filter == null ? 0 : filter.steps());
         return item -> call.reply().bool(filter != null && filter.contains(item));
     }
 
@@ -231,7 +237,7 @@ final class BloomCommands {
         if (entry == null) {
             require(cursor == DumpPosition.FIRST, NOT_FOUND);
             try {
-                call.set(call.argument(1), RedisBloom.ofHeader(chunk, call::requireRoom));
+                call.set(call.argument(1), RedisBloom.ofHeader(chunk, bytes -> requireRoom(call, bytes)));
             } catch (RdbFormatException e) {
                 throw new CommandException(BAD_DATA);
             }
@@ -248,7 +254,7 @@ final class BloomCommands {
 
     private static void load(Call call) {
         require(write(call) == null, "BUSYKEY Target key name already exists.");
-        call.requireRoom(call.argument(2).length);
+        requireRoom(call, call.argument(2).length);
         try {
             call.set(call.argument(1), ValkeyBloom.ofPayload(call.argument(2)));
         } catch (RdbFormatException e) {

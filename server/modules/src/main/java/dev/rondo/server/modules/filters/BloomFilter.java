@@ -24,6 +24,7 @@ final class BloomFilter extends Value implements FieldWriter.Source {
     private final long expansion;
     private final List<BloomLayer> layers = new ArrayList<>(1);
     private long footprintBytes = OBJECT_BYTES;
+    private long hashes; // of all layers
 
     BloomFilter(BloomScheme scheme, long expansion, List<BloomLayer> layers) {
         this.scheme = scheme;
@@ -33,6 +34,7 @@ final class BloomFilter extends Value implements FieldWriter.Source {
 
     private void append(BloomLayer layer) {
         layers.add(layer);
+        hashes += layer.shape().hashes();
         footprintBytes += layer.shape().footprintBytes();
     }
 
@@ -56,6 +58,11 @@ final class BloomFilter extends Value implements FieldWriter.Source {
 
     long capacity() {
         return layers.stream().mapToLong(layer -> layer.shape().capacity()).sum();
+    }
+
+    /** The {@link Work} for one item. */
+    long steps() {
+        return hashes;
     }
 
     boolean contains(byte[] item) {

@@ -11,6 +11,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.propagate;
 import static dev.rondo.server.modules.filters.FilterCommands.real;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
 import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
+import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -147,7 +148,7 @@ final class BloomOptions {
         BloomShape shape = firstShape();
         require(shape.errorRate() > 0, "ERR could not create filter");
         require(shape.isValid(), "ERR Insufficient memory to create filter");
-        call.requireRoom(shape.footprintBytes());
+        requireRoom(call, shape.footprintBytes());
         Entry entry = call.set(call.argument(1), new BloomFilter(scheme, expansion, List.of(scheme.emptyLayer(shape))));
         List<byte[]> effect = scheme instanceof ValkeyBloom valkey
                 ? effect(

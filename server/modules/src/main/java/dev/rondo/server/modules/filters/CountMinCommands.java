@@ -13,6 +13,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.replyItemError;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
 import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
+import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
 
 import dev.rondo.server.command.Call;
@@ -66,7 +67,7 @@ final class CountMinCommands {
     private static void create(Call call, long width, long depth) {
         require(depth >= 1 && width <= Long.MAX_VALUE / depth, "CMS: invalid init arguments");
         require(Grid.fits(width, depth, CountMinSketch.CELL_BYTES), "CMS: Insufficient memory to create the key");
-        call.requireRoom(Table.footprintBytes(width * depth * CountMinSketch.CELL_BYTES));
+        requireRoom(call, Table.footprintBytes(width * depth * CountMinSketch.CELL_BYTES));
         call.set(call.argument(1), new CountMinSketch(new Grid((int) width, (int) depth)));
         call.reply().ok();
     }
@@ -78,6 +79,7 @@ final class CountMinCommands {
             require(integer(call, at, "CMS: Cannot parse number") >= 0, "CMS: Number cannot be negative");
         }
         CountMinSketch sketch = Call.valueOf(entry, CountMinSketch.class);
+        Work.admit(call, 2, sketch.grid()::steps);
         call.reply().array(call.count() / 2 - 1);
         for (int at = 2; at < call.count(); at += 2) {
             long estimate = sketch.add(call.argument(at), call.longArgument(at + 1));
@@ -92,6 +94,7 @@ final class CountMinCommands {
 
     private static void query(Call call) {
         CountMinSketch sketch = read(call, 1);
+        Work.admit(call, 1, sketch.grid()::steps);
         replyForEachItem(call, item -> call.reply().integer(sketch.estimate(item)));
     }
 

@@ -16,6 +16,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyField;
 import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
 import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
+import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.room;
 import static dev.rondo.server.modules.filters.FilterCommands.valueOrNull;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
@@ -112,7 +113,7 @@ final class CuckooCommands {
 
     private static Entry create(Call call, long capacity, int bucketSize, int iterations, int expansion) {
         CuckooShape shape = CuckooShape.forCapacity(capacity, bucketSize, iterations, expansion);
-        call.requireRoom(Table.footprintBytes(shape.bytesOf(0)));
+        requireRoom(call, Table.footprintBytes(shape.bytesOf(0)));
         Entry entry = call.set(call.argument(1), new CuckooFilter(shape));
         propagate(
                 call,
@@ -156,6 +157,7 @@ final class CuckooCommands {
                 case FULL -> call.reply().error("Filter is full");
                 case TOO_LARGE -> call.reply().error("ERR Insufficient memory");
                 case NO_MEMORY -> call.reply().error(Errors.OUT_OF_MEMORY);
+                case NO_TIME -> call.reply().error(Work.TOO_MUCH);
             }
         });
     }
@@ -180,7 +182,9 @@ final class CuckooCommands {
         Entry entry = open(call, capacity, mayCreate);
         call.reply().array(call.count() - firstItem);
         addItems(call, entry, firstItem, mode, result -> {
-            if (result == Insertion.TOO_LARGE && call.mustObey()) {
+            if (result == Insertion.NO_TIME) {
+                call.reply().error(Work.TOO_MUCH);
+            } else if (result == Insertion.TOO_LARGE && call.mustObey()) {
                 call.reply().error("ERR Insufficient memory"); // the source may have stored the item
             } else if (mode == Mode.ALWAYS && call.reply().isResp3()) {
                 call.reply().bool(result == Insertion.ADDED);
@@ -194,10 +198,16 @@ final class CuckooCommands {
         CuckooFilter filter = Call.valueOf(entry, CuckooFilter.class);
         List<byte[]> effect = effect(call, "CF.INSERT", "ITEMS");
         int withoutItems = effect.size();
+        Work work = new Work(call);
         for (int at = firstItem; at < call.count(); at++) {
+            if (!work.trySpend(filter.stepsToAdd())) {
+                reply.accept(Insertion.NO_TIME);
+                continue;
+            }
             byte[] item = call.argument(at);
-            Insertion result =
-                    mode == Mode.IF_ABSENT && filter.count(item) > 0 ? Insertion.PRESENT : filter.add(item, room(call));
+            Insertion result = mode == Mode.IF_ABSENT && filter.count(item) > 0
+                    ? Insertion.PRESENT
+                    : filter.add(item, room(call, filter));
             if (result == Insertion.ADDED) {
                 effect.add(item);
             }
@@ -211,6 +221,7 @@ final class CuckooCommands {
 
     private static Consumer<byte[]> lookUp(Call call) {
         CuckooFilter filter = valueOrNull(call.read(call.argument(1)), CuckooFilter.class);
+        Work.admit(call, 1, item -> filter == null ? 0 : filter.stepsToCount());
         return item -> call.reply().bool(filter != null && filter.count(item) > 0);
     }
 
@@ -281,7 +292,7 @@ final class CuckooCommands {
             require(write(call) == null, EXISTS);
             require(chunk.length == CuckooFilter.HEADER_BYTES, "Invalid header");
             try {
-                call.set(call.argument(1), CuckooFilter.ofHeader(chunk, call::requireRoom));
+                call.set(call.argument(1), CuckooFilter.ofHeader(chunk, bytes -> requireRoom(call, bytes)));
             } catch (RdbFormatException e) {
                 throw new CommandException("Couldn't create filter!");
             }

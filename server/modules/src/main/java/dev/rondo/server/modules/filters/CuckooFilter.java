@@ -84,6 +84,16 @@ final class CuckooFilter extends Value implements FieldWriter.Source {
         }
     }
 
+    /** The {@link Work} of {@link #count}. */
+    long stepsToCount() {
+        return 2L * shape.bucketSize() * layers.size();
+    }
+
+    /** The {@link Work} of {@link #add}. Each move searches a bucket, and may be undone. */
+    long stepsToAdd() {
+        return stepsToCount() + shape.maxIterations() * (shape.bucketSize() + 2L);
+    }
+
     long count(byte[] item) {
         Hash hash = Hash.of(item);
         long count = 0;
@@ -146,8 +156,10 @@ final class CuckooFilter extends Value implements FieldWriter.Source {
 
     private final class Compaction {
         // The footprint is no measure here, because it differs between JVMs.
-        private long probesLeft = (MAX_PROBES_PER_BYTE + 2L * shape.bucketSize())
-                * tables().stream().mapToLong(Table::length).sum();
+        private long probesLeft = Math.min(
+                Work.MAX_STEPS,
+                (MAX_PROBES_PER_BYTE + 2L * shape.bucketSize())
+                        * tables().stream().mapToLong(Table::length).sum());
 
         void dropLayers() {
             for (int newest = layers.size() - 1; newest > 0 && drain(newest); newest--) {

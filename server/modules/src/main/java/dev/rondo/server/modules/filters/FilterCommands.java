@@ -119,10 +119,17 @@ final class FilterCommands {
         return entry != null && type.isInstance(entry.unpacked()) ? Call.valueOf(entry, type) : null;
     }
 
+    /** Reserves the memory of a new value. */
+    static void requireRoom(Call call, long bytes) {
+        call.requireFit(bytes);
+        call.requireRoom(bytes);
+    }
+
     /** Reserves memory in the middle of a command, which must go on to propagate its earlier changes. */
-    static LongPredicate room(Call call) {
+    static LongPredicate room(Call call, Value growing) {
         return bytes -> {
             try {
+                call.requireFit(growing.footprintBytes() + bytes);
                 call.requireRoom(bytes);
                 return true;
             } catch (CommandException outOfMemory) {

@@ -9,6 +9,8 @@ record Grid(int width, int depth) {
     /** Each row costs one hash of the item. Even the lowest probability of an error needs far fewer rows. */
     static final int MAX_DEPTH = 4096;
 
+    private static final int STEPS_PER_CELL = 32;
+
     static boolean fits(long width, long depth, int cellBytes) {
         return depth >= 1 && depth <= MAX_DEPTH && width >= 1 && width <= Table.MAX_BYTES / cellBytes / depth;
     }
@@ -27,6 +29,11 @@ record Grid(int width, int depth) {
 
     long cells() {
         return (long) width * depth;
+    }
+
+    /** The {@link Work} to find and change the cells of an item. */
+    long steps(byte[] item) {
+        return (long) depth * (STEPS_PER_CELL + item.length / Integer.BYTES);
     }
 
     int cell(int row, byte[] item) {

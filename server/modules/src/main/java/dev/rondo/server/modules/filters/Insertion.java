@@ -9,5 +9,7 @@ enum Insertion {
     /** Another layer would exceed a fixed limit. */
     TOO_LARGE,
     /** The node has no room for another layer. */
-    NO_MEMORY
+    NO_MEMORY,
+    /** The items before this one have used up the {@link Work} of the command. */
+    NO_TIME
 }

@@ -103,8 +103,9 @@ final class TopItems {
                 .toList();
     }
 
+    /** A place counts as in the RDB form, because DUMP, snapshots and digests build that form at once. */
     long footprintBytes() {
-        return ObjectSize.ofArray((long) heap.length * ObjectSize.REFERENCE) + itemBytes;
+        return ObjectSize.ofArray((long) heap.length * TopK.PLACE_BYTES) + itemBytes;
     }
 
     TopItems copy() {

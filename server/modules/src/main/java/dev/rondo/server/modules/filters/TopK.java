@@ -102,6 +102,11 @@ final class TopK extends Value implements FieldWriter.Source {
         return estimate;
     }
 
+    /** The {@link Work} of {@link #add}. */
+    long stepsToAdd(byte[] item) {
+        return grid.steps(item) + top.capacity();
+    }
+
     /** Returns the item that has left the list for this one, or null. */
     byte @Nullable [] add(byte[] item, long increment) {
         long fingerprint = fingerprintOf(item);

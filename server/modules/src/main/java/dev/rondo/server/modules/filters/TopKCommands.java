@@ -13,6 +13,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.replyItemError;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
 import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
+import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
 
 import dev.rondo.server.command.Arguments;
@@ -67,7 +68,7 @@ final class TopKCommands {
         require(
                 k <= TopK.MAX_K && Grid.fits(width, depth, TopK.CELL_BYTES),
                 "ERR Insufficient memory to create topk data structure");
-        call.requireRoom(Table.footprintBytes(width * depth * TopK.CELL_BYTES) + k * TopK.PLACE_BYTES);
+        requireRoom(call, Table.footprintBytes(width * depth * TopK.CELL_BYTES) + k * TopK.PLACE_BYTES);
         call.set(call.argument(1), new TopK((int) k, new Grid((int) width, (int) depth), decay));
         call.reply().ok();
     }
@@ -75,6 +76,7 @@ final class TopKCommands {
     private static void add(Call call) {
         Entry entry = write(call);
         TopK sketch = Call.valueOf(entry, TopK.class);
+        Work.admit(call, 1, sketch::stepsToAdd);
         replyForEachItem(call, item -> call.reply().bulkOrNull(sketch.add(item, 1)));
         call.changed(entry);
     }
@@ -84,6 +86,7 @@ final class TopKCommands {
         requireArity(call, call.count() % 2 == 0);
         Entry entry = write(call);
         TopK sketch = Call.valueOf(entry, TopK.class);
+        Work.admit(call, 2, sketch::stepsToAdd);
         int mark = call.reply().mark();
         int replies = 0;
         for (int at = 2; at < call.count(); at += 2) {
@@ -101,11 +104,13 @@ final class TopKCommands {
 
     private static void query(Call call) {
         TopK sketch = read(call);
+        Work.admit(call, 1, item -> sketch.size());
         replyForEachItem(call, item -> call.reply().bool(sketch.isListed(item)));
     }
 
     private static void count(Call call) {
         TopK sketch = read(call);
+        Work.admit(call, 1, sketch.grid()::steps);
         replyForEachItem(call, item -> call.reply().integer(sketch.estimate(item)));
     }
 

@@ -4,18 +4,21 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.modules.regex.BoundedRegex;
 import dev.rondo.server.resp.MemoryBudget;
 import java.util.function.LongConsumer;
 
 /**
  * Limits the time and memory of one command. A short path such as {@code $..*..*..*} can match billions of times, so
  * all loops count their steps here. A command gets a fixed number, and more for each byte of its arguments and
- * documents. The methods throw a {@link CommandException} when a limit is reached.
+ * documents, up to a maximum. The methods throw a {@link CommandException} when a limit is reached.
  */
 final class Budget {
     private static final long BASE_STEPS = 1_000_000;
+    private static final long MAX_STEPS = 1L << 25;
     private static final int STEPS_PER_INPUT_BYTE = 2;
     private static final int COPIED_BYTES_PER_STEP = 16;
+    private static final int REGEX_STEPS_PER_STEP = 32;
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
     /** The memory of a small container without its content. */
     private static final int CONTAINER_BYTES = 80;
@@ -25,12 +28,16 @@ final class Budget {
     private final LongConsumer workingRoom;
     private final LongConsumer dataRoom;
     private long steps;
+    private long stepsToMaximum;
+    private long regexSteps;
     private long allocatedBytes;
     private long briefBytes;
     private long builtBytes;
 
     private Budget(long steps, LongConsumer workingRoom, LongConsumer dataRoom) {
         this.steps = steps;
+        this.stepsToMaximum = Math.max(steps, MAX_STEPS);
+        this.regexSteps = Math.max(steps, BoundedRegex.MAX_STEPS);
         this.workingRoom = workingRoom;
         this.dataRoom = dataRoom;
     }
@@ -57,6 +64,19 @@ final class Budget {
 
     /** A step is about the visit of one value. */
     void spend(long count) {
+        spendAllowance(count);
+        stepsToMaximum -= count;
+        if (stepsToMaximum < 0) {
+            throw new CommandException("ERR too much work: the JSON command visits too many values");
+        }
+    }
+
+    /** Written text does not count for the maximum, so that any document can be read. Its memory limits it. */
+    void spendOnText(long bytes) {
+        spendAllowance(1 + bytes / COPIED_BYTES_PER_STEP);
+    }
+
+    private void spendAllowance(long count) {
         steps -= count;
         if (steps < 0) {
             throw new CommandException("ERR the JSON command needs too many steps for a document of this size");
@@ -65,6 +85,15 @@ final class Budget {
 
     void spendOnBytes(long count) {
         spend(1 + count / COPIED_BYTES_PER_STEP);
+    }
+
+    /** Counts steps of a {@link BoundedRegex}. They have a discount for being the worst case, but a fixed limit. */
+    void spendOnRegex(long count) {
+        spend(1 + count / REGEX_STEPS_PER_STEP);
+        regexSteps -= count;
+        if (regexSteps < 0) {
+            throw new CommandException("ERR too much work: the regular expression is too long for so much text");
+        }
     }
 
     /** Announces memory that is in use until the command ends. */

@@ -9,7 +9,7 @@ abstract sealed class Container permits JsonArray, JsonObject {
     abstract Container with(int position, Object value);
 
     /** Removes a value. Those before it keep their positions. */
-    abstract Container without(int position);
+    abstract Container without(int position, Budget budget);
 
     abstract long footprintBytes();
 

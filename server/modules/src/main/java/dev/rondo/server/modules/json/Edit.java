@@ -34,13 +34,16 @@ final class Edit {
     }
 
     private final List<Target> targets = new ArrayList<>(1);
+    private final Budget budget;
     private int next;
 
-    private Edit() {}
+    private Edit(Budget budget) {
+        this.budget = budget;
+    }
 
     /** An edit of all matches that pass a test. A value that has matched twice changes twice. */
     static Edit of(List<Match> matches, Predicate<Object> test, Budget budget) {
-        Edit edit = new Edit();
+        Edit edit = new Edit(budget);
         for (int i = 0; i < matches.size(); i++) {
             Match match = matches.get(i);
             if (test.test(match.value())) {
@@ -55,7 +58,7 @@ final class Edit {
 
     /** The same edit without repeated matches, and without those inside other matches. */
     Edit outermost() {
-        Edit edit = new Edit();
+        Edit edit = new Edit(budget);
         int[] outer = null;
         for (int i = targets.size() - 1; i >= 0; i--) {
             Target target = targets.get(i);
@@ -91,7 +94,7 @@ final class Edit {
                 Container container = (Container) value;
                 int position = target.route[depth];
                 Object child = rewrite(container.get(position), depth + 1, change);
-                value = child == null ? container.without(position) : container.with(position, child);
+                value = child == null ? container.without(position, budget) : container.with(position, child);
             }
         }
         return value;

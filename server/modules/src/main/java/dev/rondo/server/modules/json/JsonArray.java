@@ -112,7 +112,7 @@ final class JsonArray extends Container {
     }
 
     @Override
-    JsonArray without(int position) {
+    JsonArray without(int position, Budget budget) {
         return without(position, position + 1);
     }
 

@@ -75,11 +75,20 @@ final class JsonArrayCommands {
                 Kind.ARRAY,
                 value -> popped((JsonArray) value, index),
                 results -> json.replyEach(path, results, result -> json.values().write(result, format)));
+        if (hasFormat && json.call.isDirty()) { // a server that gets the effect in RESP2 would refuse FORMAT
+            json.call.propagate(
+                    json.argument(0),
+                    json.argument(1),
+                    json.has(pathAt) ? json.argument(pathAt) : Ascii.bytes("."),
+                    Ascii.decimal(index));
+        }
     }
 
     private static Outcome popped(JsonArray array, long index) {
         int position = nearest(array, index);
-        return position < 0 ? new Outcome(array, null) : new Outcome(array.without(position), array.get(position));
+        return position < 0
+                ? new Outcome(array, null)
+                : new Outcome(array.without(position, position + 1), array.get(position));
     }
 
     /** The position of the element that is nearest to an index; -1 in an empty array. */

@@ -158,6 +158,7 @@ final class JsonCall {
         long growthBytes = Kind.footprintOf(after) - (before == null ? 0 : Kind.footprintOf(before));
         if (growthBytes > 0 && !call.isApplying()) { // a replica can have another layout
             JsonDocument.requireSize(Kind.footprintOf(after));
+            call.requireFit(Kind.footprintOf(after));
             budget.grow(growthBytes);
         }
     }

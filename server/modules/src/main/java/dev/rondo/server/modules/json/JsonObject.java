@@ -94,7 +94,7 @@ final class JsonObject extends Container {
     }
 
     @Override
-    JsonObject without(int position) {
+    JsonObject without(int position, Budget budget) {
         int last = size() - 1;
         JsonArray rest = members.with(2 * position, name(last))
                 .with(2 * position + 1, get(last))
@@ -102,6 +102,7 @@ final class JsonObject extends Container {
         if (index == null || last <= MAX_UNINDEXED) {
             return new JsonObject(rest, null);
         }
+        budget.spendOnBytes(2L * name(last).length); // the same long name can move in each removal
         NameIndex fewer = index.without(name(position), position);
         return new JsonObject(
                 rest, position == last ? fewer : fewer.without(name(last), last).with(name(last), position));

@@ -161,7 +161,7 @@ final class JsonWriteCommands {
                 Object old = position < 0 ? Kind.NULL : result.get(position);
                 result = result.with(members.name(i), patched(old, members.get(i), budget));
             } else if (position >= 0) {
-                result = result.without(position);
+                result = result.without(position, budget);
             }
         }
         return result;

@@ -53,7 +53,7 @@ final class JsonWriter {
     }
 
     private void container(char open, Container container, char close, int level) {
-        budget.spend(1);
+        budget.spendOnText(2);
         put(open);
         for (int i = 0; i < container.size(); i++) {
             newLine(level + 1);
@@ -73,7 +73,7 @@ final class JsonWriter {
     }
 
     private void newLine(int level) {
-        budget.spendOnBytes(layout.newline.length + (long) level * layout.indent.length);
+        budget.spendOnText(layout.newline.length + (long) level * layout.indent.length);
         copy(layout.newline);
         for (int i = 0; i < level && layout.indent.length > 0; i++) {
             copy(layout.indent);
@@ -92,7 +92,7 @@ final class JsonWriter {
     }
 
     private void put(byte[] bytes) {
-        budget.spendOnBytes(bytes.length);
+        budget.spendOnText(bytes.length);
         copy(bytes);
     }
 

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The operator {@code =~}. The pattern can come from the document, so it is compiled whenever it changes. */
 final class RegexRelation implements Condition.Relation {
-    private static final int COMPILE_STEPS_PER_SYMBOL = 8;
     private static final int BYTES_PER_SYMBOL = 128;
 
     private byte @Nullable [] pattern;
@@ -23,16 +22,15 @@ final class RegexRelation implements Condition.Relation {
         }
         if (pattern == null || !JsonStrings.areEqual(pattern, wanted, budget)) {
             pattern = wanted;
-            regex = compile(decode(wanted, budget));
+            regex = compile(decode(wanted, budget), budget);
             int size = regex == null ? 0 : regex.size();
-            budget.spend(COMPILE_STEPS_PER_SYMBOL * ((long) wanted.length + size));
             budget.allocate((long) BYTES_PER_SYMBOL * Math.max(0, size - largestSize));
             largestSize = Math.max(largestSize, size);
         }
         if (regex == null) {
             return false;
         }
-        budget.spendOnBytes(regex.size() * (text.length + 1L) / 2);
+        budget.spendOnRegex(regex.size() * (text.length + 1L));
         return regex.isFoundIn(decode(text, budget));
     }
 
@@ -42,9 +40,9 @@ final class RegexRelation implements Condition.Relation {
     }
 
     /** As in Redis, an invalid pattern matches nothing. A valid one that is too complex must not look like that. */
-    private static @Nullable BoundedRegex compile(String pattern) {
+    private static @Nullable BoundedRegex compile(String pattern, Budget budget) {
         try {
-            return BoundedRegex.compile(pattern, false);
+            return BoundedRegex.compile(pattern, false, budget::spendOnRegex);
         } catch (IllegalArgumentException e) {
             if (e.getCause() instanceof PatternSyntaxException) {
                 return null;

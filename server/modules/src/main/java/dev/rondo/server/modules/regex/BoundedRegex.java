@@ -4,6 +4,7 @@ import com.google.re2j.PatternSyntaxException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,9 +13,22 @@ import java.util.regex.Pattern;
  * RE2/J guarantees that, but has no limit for the size: it would try to expand {@code ((a{999}){999}){999}}.
  */
 public final class BoundedRegex {
+    /** The limit for one command. A short request can multiply the work for each byte by a million. */
+    public static final long MAX_STEPS = 1L << 29;
+
     private static final int MAX_LENGTH = 32 * 1024;
     private static final int MAX_SIZE = 5000;
     private static final int MAX_DEPTH = 100;
+    private static final int MAX_LARGE_CLASSES = 100;
+    private static final long STEPS_TO_COMPILE_SYMBOL = 256;
+    private static final long STEPS_TO_COMPILE_LARGE_CLASS = 1 << 17;
+
+    /** RE2/J copies and sorts the hundreds of ranges in such a class. */
+    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+
+    /** If case is ignored, RE2/J visits each character of a range. Those of ARGREP are short, and don't match. */
+    private static final Pattern WIDE_RANGE =
+            Pattern.compile("[^\\x{e000}-\\x{e0ff}]-[^\\x00-\\xff]|-[^\\x00-\\x{e0ff}]");
 
     private static final String NAMED = "\\\\[pP](?:\\{[^}]*+}?|.)|\\\\[dDsSwW]";
     private static final String ESCAPE = "\\\\(?:x\\{[^}]*+}?|x..|[0-7]{1,3}|.)";
@@ -44,8 +58,15 @@ public final class BoundedRegex {
     private final com.google.re2j.Pattern compiled;
     private final int size;
 
-    private BoundedRegex(String pattern, boolean ignoresCase) {
-        size = sizeOf(pattern, ignoresCase || CASE_FLAG.matcher(pattern).find());
+    private BoundedRegex(String pattern, boolean ignoresCase, LongConsumer steps) {
+        boolean mayIgnoreCase = ignoresCase || CASE_FLAG.matcher(pattern).find();
+        size = sizeOf(pattern, mayIgnoreCase);
+        long largeClasses = UNICODE_CLASS.matcher(pattern).results().count()
+                + (mayIgnoreCase
+                        ? WIDE_RANGE.matcher(unescaped(pattern)).results().count()
+                        : 0);
+        requireSimple(largeClasses <= MAX_LARGE_CLASSES);
+        steps.accept(STEPS_TO_COMPILE_SYMBOL * (pattern.length() + size) + STEPS_TO_COMPILE_LARGE_CLASS * largeClasses);
         compiled = com.google.re2j.Pattern.compile(pattern, ignoresCase ? com.google.re2j.Pattern.CASE_INSENSITIVE : 0);
     }
 
@@ -55,8 +76,13 @@ public final class BoundedRegex {
      * @throws IllegalArgumentException if it is invalid or too complex
      */
     public static BoundedRegex compile(String pattern, boolean ignoresCase) {
+        return compile(pattern, ignoresCase, steps -> {});
+    }
+
+    /** The same for a command with any number of patterns. First tells {@code steps} what the compilation costs. */
+    public static BoundedRegex compile(String pattern, boolean ignoresCase, LongConsumer steps) {
         try {
-            return new BoundedRegex(pattern, ignoresCase);
+            return new BoundedRegex(pattern, ignoresCase, steps);
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(e.getDescription(), e);
         }
@@ -79,7 +105,7 @@ public final class BoundedRegex {
         int operandStart = size;
         for (Matcher token = TOKEN.matcher(pattern); token.find(); size++) {
             String text = token.group();
-            if (mayIgnoreCase && hasUnfoldable(text)) {
+            if (mayIgnoreCase && UNFOLDABLE.matcher(unescaped(text)).find()) {
                 throw new IllegalArgumentException("the case of U+1C80 to U+1C88 can't be ignored");
             }
             if (token.group("min") != null) {
@@ -99,14 +125,13 @@ public final class BoundedRegex {
         return size;
     }
 
-    private static boolean hasUnfoldable(String token) {
-        String plain = ESCAPED.matcher(token)
+    private static String unescaped(String text) {
+        return ESCAPED.matcher(text)
                 .replaceAll(escape -> Matcher.quoteReplacement(
                         escape.group(1) == null
                                 ? escape.group(2)
                                 : Character.toString(
                                         Math.min(Integer.parseInt(escape.group(1), 16), Character.MAX_CODE_POINT))));
-        return UNFOLDABLE.matcher(plain).find();
     }
 
     private static void requireSimple(boolean isSimple) {

@@ -129,4 +129,14 @@ class ArrayCommandsTest {
         assertEquals(List.of("ARDEL g 0"), tester.effects());
         assertEquals(List.of("ardel", "del"), tester.events());
     }
+
+    @Test
+    void aSumOfManyExtremeNumbersIsRefused() {
+        CommandTester arrays = new CommandTester(ArrayType.ARRAY);
+        arrays.run("ARSET k 0" + " 0e4900".repeat(4097));
+        assertEquals("'0'", arrays.run("AROP k 1 4096 SUM"));
+        assertEquals(
+                "-ERR too much work: too many numbers have an exponent of four digits",
+                arrays.run("AROP k 0 4096 SUM"));
+    }
 }

@@ -183,4 +183,40 @@ class FilterCommandsTest {
         }
         assertArrayEquals(DumpPayload.uncompressed(server.value("k")), DumpPayload.uncompressed(server.value("twin")));
     }
+
+    @Test
+    void noValueOutgrowsTheLimitOfItsNode() {
+        server.checked(false);
+        server.memory().defaultLimitBytes(1 << 20);
+        for (String command : List.of(
+                "BF.RESERVE k 0.01 1000000",
+                "CF.RESERVE k 2000000",
+                "CMS.INITBYDIM k 100000 5",
+                "TOPK.RESERVE k 50000")) {
+            assertEquals(OOM, server.run(command), command);
+        }
+        server.run("CF.RESERVE k 500000 BUCKETSIZE 1");
+        assertEquals("[1, 1, -1]", server.run("CF.INSERT k ITEMS ant ant ant"));
+    }
+
+    @Test
+    void aSketchRefusesARequestThatWouldTakeTooLong() {
+        server.checked(false);
+        server.run("CMS.INITBYDIM c 1 4096");
+        server.run("TOPK.RESERVE t 100000 1 4096 0.9");
+        for (String command :
+                List.of("CMS.INCRBY c", "CMS.QUERY c", "TOPK.ADD t", "TOPK.INCRBY t", "TOPK.QUERY t", "TOPK.COUNT t")) {
+            assertEquals("-" + Work.TOO_MUCH, server.run(command + " 1".repeat(10_000)), command);
+            assertEquals(List.of(), server.effects());
+        }
+    }
+
+    @Test
+    void aFilterKeepsAndReplicatesTheItemsThatItHadTimeFor() {
+        server.run("CF.RESERVE k 1000 BUCKETSIZE 255 MAXITERATIONS 65535");
+        assertEquals(
+                "[" + "1, ".repeat(31) + "-" + Work.TOO_MUCH + "]",
+                server.run("CF.INSERT k ITEMS" + " ant".repeat(32)));
+        assertEquals(List.of("CF.INSERT k ITEMS" + " ant".repeat(31)), server.effects());
+    }
 }

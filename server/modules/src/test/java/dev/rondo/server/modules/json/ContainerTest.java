@@ -57,7 +57,7 @@ class ContainerTest {
                 assertEquals(number, object.get(position));
                 Collections.swap(model, position, model.size() - 1);
                 model.remove(model.size() - 1);
-                object = object.without(position);
+                object = object.without(position, Budget.ofMemory(bytes -> {}));
             } else if (step < 3000) {
                 model.add(number);
                 object = object.with(Ascii.decimal(number), number);

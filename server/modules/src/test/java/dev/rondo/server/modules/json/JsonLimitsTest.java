@@ -126,4 +126,44 @@ class JsonLimitsTest {
             assertEquals("-Couldn't parse as UTF-8 string\r\n", Ascii.string(tester.raw(command)));
         }
     }
+
+    @Test
+    void aLongNameThatMovesInEachRemovalCounts() {
+        tester.checked(false);
+        store(IntStream.range(0, 500)
+                .mapToObj(i -> "\"" + i + "\":0")
+                .collect(Collectors.joining(",", "{", ",\"" + "x".repeat(100_000) + "\":1}")));
+        assertEquals(TOO_MANY_STEPS, tester.run("JSON.DEL k $[?@==0]"));
+    }
+
+    @Test
+    void aLargeDocumentBuysNoMoreTimeForRegularExpressions() {
+        tester.checked(false);
+        store(zeros(100));
+        tester.run("JSON.SET k $[*] \"" + "a".repeat(200_000) + "\"");
+        assertTrue(tester.run("JSON.GET k $[?@=~'(a?){900}b']").startsWith("-ERR too much work"));
+    }
+
+    @Test
+    void noDocumentOutgrowsTheLimitOfItsNode() {
+        store(zeros(1000));
+        tester.memory().defaultLimitBytes(1 << 20);
+        assertEquals("-" + Errors.OUT_OF_MEMORY, tester.run("JSON.SET k $[*] " + zeros(100)));
+    }
+
+    @Test
+    void anEffectHasNoOptionThatNeedsResp3() {
+        store("[1,2]");
+        tester.resp3(true);
+        tester.run("JSON.ARRPOP k FORMAT EXPAND $");
+        assertEquals(List.of("JSON.ARRPOP k $ -1"), tester.effects());
+    }
+
+    @Test
+    void theStepsOfAHugeDocumentHaveAMaximum() {
+        tester.checked(false);
+        store(zeros(1000));
+        tester.run("JSON.SET k $[*] \"" + "a".repeat(600_000) + "\"");
+        assertEquals("-ERR too much work: the JSON command visits too many values", tester.run("JSON.GET k $[?@!=@]"));
+    }
 }

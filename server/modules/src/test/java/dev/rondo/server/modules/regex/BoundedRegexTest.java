@@ -46,4 +46,11 @@ class BoundedRegexTest {
     void aSearchDoesNotBacktrack() {
         assertFalse(BoundedRegex.compile("(a*)*b", false).isFoundIn("a".repeat(1000)));
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\\pL", "\\x{1d00}-\\x{10400}"})
+    void onlyAFewLargeClassesAreCompiled(String members) {
+        assertTrue(BoundedRegex.compile("[" + members + "]", true).isFoundIn(Character.toString(0x4e00)));
+        assertThrows(IllegalArgumentException.class, () -> BoundedRegex.compile("[" + members.repeat(101) + "]", true));
+    }
 }

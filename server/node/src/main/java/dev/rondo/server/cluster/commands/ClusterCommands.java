@@ -115,8 +115,9 @@ public final class ClusterCommands {
                                 Flag.LOADING)
                         .tips("nondeterministic_output"),
                 sub("keyslot", 3, call -> call.reply().integer(KeySlot.of(call.argument(2))), Flag.LOADING),
-                sub("countkeysinslot", 3, this::countKeysInSlot),
-                sub("getkeysinslot", 4, this::getKeysInSlot).tips("nondeterministic_output"),
+                sub("countkeysinslot", 3, this::countKeysInSlot, Flag.READS_DATABASE),
+                sub("getkeysinslot", 4, this::getKeysInSlot, Flag.READS_DATABASE)
+                        .tips("nondeterministic_output"),
                 sub("links", 2, this::links, Flag.LOADING).tips("nondeterministic_output"),
                 sub("replicas", 3, this::replicas, Flag.ADMIN, Flag.LOADING).tips("nondeterministic_output"),
                 sub("slaves", 3, this::replicas, Flag.ADMIN, Flag.LOADING).tips("nondeterministic_output"),

@@ -411,6 +411,8 @@ class AclCommandsTest {
         assertTrue(String.valueOf(admin.call("ACL", "LIST")).contains("resetchannels db=1,2 +@all"));
         assertEquals(denied, alice.call("GET", "a"));
         assertEquals(denied, alice.call("KEYS", "*"));
+        assertEquals(denied, alice.call("CLUSTER", "GETKEYSINSLOT", "1", "1"));
+        assertEquals(denied, alice.call("CLUSTER", "COUNTKEYSINSLOT", "1"));
         alice.call("MULTI");
         alice.call("SELECT", "1");
         alice.call("SET", "a", "1");

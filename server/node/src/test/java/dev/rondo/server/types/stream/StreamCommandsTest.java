@@ -171,4 +171,12 @@ class StreamCommandsTest {
                 (effects, atMs) -> {});
         assertEquals(isRefused, runner.run(1, command.split(" ")).contains("upgrade finish"));
     }
+
+    @Test
+    void manyIdsForManyGroupsAreRefused() {
+        for (int i = 0; i < 1400; i++) {
+            run("XGROUP CREATE {t} g" + i + " 0 MKSTREAM");
+        }
+        assertShows("too much work", "XDELEX {t} DELREF IDS 100000" + " 1".repeat(100_000));
+    }
 }

@@ -23,6 +23,9 @@ final class StreamDeleteCommands {
     private static final int DELETED = 1;
     private static final int STILL_NEEDED = 2;
 
+    /** Maximum of the ids times the groups, with DELREF or ACKED. */
+    private static final long MAX_LOOKUPS = 1L << 27;
+
     private StreamDeleteCommands() {}
 
     static List<CommandSpec> commands() {
@@ -67,7 +70,7 @@ final class StreamDeleteCommands {
             return;
         }
         StreamId[] ids = options.ids(call);
-        Deletion deletion = new Deletion(call, entry, options.policy);
+        Deletion deletion = new Deletion(call, entry, options);
         call.reply().array(ids.length);
         for (StreamId id : ids) {
             call.reply().integer(deletion.delete(id));
@@ -85,7 +88,7 @@ final class StreamDeleteCommands {
             return;
         }
         StreamId[] ids = options.ids(call);
-        Deletion deletion = new Deletion(call, entry, options.policy);
+        Deletion deletion = new Deletion(call, entry, options);
         call.reply().array(ids.length);
         for (StreamId id : ids) {
             if (deletion.acknowledge(group, id)) {
@@ -142,10 +145,14 @@ final class StreamDeleteCommands {
         private final Map<StreamGroup, List<StreamId>> acknowledged = new LinkedHashMap<>();
         private final List<StreamId> deleted = new ArrayList<>();
 
-        Deletion(Call call, Entry entry, DeletePolicy policy) {
+        Deletion(Call call, Entry entry, Options options) {
             this.call = call;
             this.stream = StreamCommands.valueOf(entry);
-            this.policy = policy;
+            this.policy = options.policy;
+            long lookups = policy == DeletePolicy.KEEPREF
+                    ? 0
+                    : (long) options.count * stream.groups().size();
+            check(lookups <= MAX_LOOKUPS || call.mustObey(), "ERR too much work: too many ids for so many groups");
             call.slotOf(entry).changing(entry);
         }
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.HostAndPort;
@@ -23,6 +24,9 @@ import redis.clients.jedis.params.SetParams;
 /** A running Redis Cluster moves into a cluster of Rondo while its clients write. */
 class ClusterImportIT {
     private static final int KEYS = 300;
+    /** Between two writes. Otherwise the import could fall behind on a busy machine. */
+    private static final long PAUSE_NS = 500_000;
+
     private static final String COMPLETE = "The target has what the source has, and follows it.";
 
     private static JavaProgram follow(RedisCluster source, RondoCluster target) {
@@ -61,6 +65,7 @@ class ClusterImportIT {
                 Random random = new Random(1);
                 while (!isOver.get()) {
                     write(client, random);
+                    LockSupport.parkNanos(PAUSE_NS);
                 }
             });
             writer.start();

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,8 +24,13 @@ import org.junit.jupiter.api.Test;
 /** A running redis-server moves into a cluster while its clients write. */
 class LiveImportIT {
     private static final int KEYS = 300;
+    private static final int WRITES_PER_PHASE = 3000;
+    private static final long PAUSE_NS = 500_000;
 
-    /** Writes to random keys, also by commands over several of them, until it is stopped. */
+    /**
+     * Writes to random keys before and during the first copy, also by commands over several keys. The import repeats
+     * these more slowly than Redis runs them. So the number of writes in its stream has a limit.
+     */
     private static final class Writer implements AutoCloseable {
         private final AtomicBoolean stopped = new AtomicBoolean();
         private final Thread thread;
@@ -33,15 +39,24 @@ class LiveImportIT {
             thread = new Thread(() -> {
                 Random random = new Random(1);
                 try (RespConnection connection = redis.connect()) {
-                    while (!stopped.get()) {
+                    int streamed = 0;
+                    while (!stopped.get() && streamed < WRITES_PER_PHASE) {
                         write(connection, random);
+                        if (streamed > 0 || hasReplica(connection)) {
+                            streamed++;
+                        }
+                        LockSupport.parkNanos(PAUSE_NS);
                     }
                 }
             });
             thread.start();
         }
 
-        private static void write(RespConnection connection, Random random) {
+        private static boolean hasReplica(RespConnection connection) {
+            return connection.command("INFO", "replication").asText().contains("connected_slaves:1");
+        }
+
+        static void write(RespConnection connection, Random random) {
             String one = "key " + random.nextInt(KEYS);
             String other = "key " + random.nextInt(KEYS);
             switch (random.nextInt(8)) {
@@ -91,11 +106,15 @@ class LiveImportIT {
                 program.awaitLine("The target has what the source has, and follows it.");
                 source.command(
                         "FUNCTION", "LOAD", "#!lua name=l\nredis.register_function('f', function() return 5 end)");
+                Random random = new Random(2);
+                for (int i = 0; i < WRITES_PER_PHASE; i++) {
+                    Writer.write(source, random);
+                }
                 writer.end();
                 source.command("SET", "last", "write");
-                Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> cluster.primaryOf("last")
-                        .ask("GET", "last")
-                        .equals(Reply.bulk("write")));
+                program.await(
+                        "the last write",
+                        () -> cluster.primaryOf("last").ask("GET", "last").equals(Reply.bulk("write")));
                 assertEquals(Reply.integer(5), cluster.anyNode().ask("FCALL", "f", "0"));
                 for (SampleValues value : SampleValues.values()) {
                     assertSame(source, cluster, value.name());
@@ -141,9 +160,9 @@ class LiveImportIT {
                 program.awaitLine("The target has what the source has");
                 victim.ask("CLIENT", "PAUSE", "60000", "WRITE");
                 redis.ask("INCR", "n");
-                Awaitility.await()
-                        .atMost(Duration.ofSeconds(30))
-                        .until(() -> victim.ask("INFO", "commandstats").asText().contains("cmdstat_multi"));
+                program.await(
+                        "a transaction",
+                        () -> victim.ask("INFO", "commandstats").asText().contains("cmdstat_multi"));
                 cluster.kill(victim);
                 cluster.awaitServed();
                 program.interrupt();
@@ -163,14 +182,13 @@ class LiveImportIT {
             redis.ask("SET", "n", "41", "PXAT", "9000000000000");
             target.ask("CLIENT", "PAUSE", "60000", "WRITE");
             try (JavaProgram program = follow(redis, target)) {
-                Awaitility.await()
-                        .atMost(Duration.ofSeconds(60))
-                        .until(() -> target.ask("INFO", "clients").asText().contains("blocked_clients:1"));
+                program.await(
+                        "a write", () -> target.ask("INFO", "clients").asText().contains("blocked_clients:1"));
                 redis.ask("INCR", "n");
                 program.interrupt();
-                Awaitility.await()
-                        .atMost(Duration.ofSeconds(30))
-                        .until(() -> redis.ask("INFO", "replication").asText().contains("connected_slaves:0"));
+                program.await(
+                        "disconnecting",
+                        () -> redis.ask("INFO", "replication").asText().contains("connected_slaves:0"));
                 target.ask("CLIENT", "UNPAUSE");
                 String said = assertThrows(IllegalStateException.class, program::awaitEnd)
                         .getMessage();

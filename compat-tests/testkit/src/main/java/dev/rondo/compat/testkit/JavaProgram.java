@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * A program with a main method that runs as a user would run it: in its own JVM, with the class path of this JVM. It
@@ -52,12 +54,21 @@ public final class JavaProgram implements AutoCloseable {
 
     /** Waits until the program has printed a line with this prefix. */
     public void awaitLine(String start) {
-        Awaitility.await()
-                .atMost(TIMEOUT)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> !process.isAlive() || lines(output).stream().anyMatch(line -> line.startsWith(start)));
-        if (lines(output).stream().noneMatch(line -> line.startsWith(start))) {
-            throw failure("ended without a line \"" + start + "\"");
+        await("a line \"" + start + "\"", () -> lines(output).stream().anyMatch(line -> line.startsWith(start)));
+    }
+
+    /** Waits for an effect of the program. If the program ends first or takes too long, fails with its output. */
+    public void await(String effect, BooleanSupplier isThere) {
+        try {
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> !process.isAlive() || isThere.getAsBoolean());
+        } catch (ConditionTimeoutException e) {
+            throw failure("still runs after " + TIMEOUT.toSeconds() + " s without " + effect);
+        }
+        if (!process.isAlive() && !isThere.getAsBoolean()) {
+            throw failure("ended with exit code " + process.exitValue() + " without " + effect);
         }
     }
 

@@ -1,7 +1,5 @@
 package dev.rondo.server.cli.transfer;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.UnfollowableException;
@@ -108,9 +106,10 @@ final class CrossSlotCommands {
             if (KeySlot.of(key) != slot && !copies.containsKey(key)) {
                 byte[] copy = scratchKeys.inSlot(slot, "copy-" + copies.size());
                 copies.put(key, copy);
-                if (target.read(SourceCommand.of(database, "DUMP", key)) instanceof byte[] payload) {
-                    long atMs = (Long) requireNonNull(target.read(SourceCommand.of(database, "PEXPIRETIME", key)));
-                    restores.add(SourceCommand.restore(database, copy, atMs, payload));
+                List<?> replies = target.readAll(List.of(
+                        SourceCommand.of(database, "DUMP", key), SourceCommand.of(database, "PEXPIRETIME", key)));
+                if (replies.get(0) instanceof byte[] payload) {
+                    restores.add(SourceCommand.restore(database, copy, (Long) replies.get(1), payload));
                 }
             }
         }

@@ -55,6 +55,7 @@ final class TargetWriter implements AutoCloseable {
         final List<SourceCommand> commands = new ArrayList<>();
         boolean isCounted;
         boolean isInDoubt;
+        List<?> results = List.of();
 
         /** The run ID of the process that got the transaction and has not answered. */
         @Nullable String unansweredBy;
@@ -75,7 +76,6 @@ final class TargetWriter implements AutoCloseable {
     private int batchCommands;
     private long batchBytes;
     private String lastRefusal = "";
-    private List<?> lastResults = List.of();
 
     TargetWriter(Remote target, CommandTable commands) {
         this.target = target;
@@ -132,11 +132,15 @@ final class TargetWriter implements AutoCloseable {
     }
 
     private Transaction queue(SourceCommand command) {
-        Transaction transaction = transactionOf(isSharded ? KeySlot.of(commands.keysOf(command.arguments())[0]) : 0);
+        Transaction transaction = transactionOf(slotOf(command));
         transaction.commands.add(command);
         batchCommands++;
         batchBytes += Effects.sizeBytes(command.arguments());
         return transaction;
+    }
+
+    private int slotOf(SourceCommand command) {
+        return isSharded ? KeySlot.of(commands.keysOf(command.arguments())[0]) : 0;
     }
 
     private Transaction transactionOf(int slot) {
@@ -162,13 +166,19 @@ final class TargetWriter implements AutoCloseable {
 
     /** Runs the batch and then a command that changes nothing. Returns its reply. */
     @Nullable Object read(SourceCommand command) throws UnfollowableException {
-        flush();
-        lastResults = List.of();
-        while (lastResults.isEmpty()) { // the reply can be lost
-            add(command);
+        return readAll(List.of(command)).get(0);
+    }
+
+    /** Like {@link #read}, for commands of one slot and database. They travel with the batch, to save round trips. */
+    List<?> readAll(List<SourceCommand> reads) throws UnfollowableException {
+        List<?> results = List.of();
+        while (results.isEmpty()) { // the replies can be lost
+            reads.forEach(this::add);
+            Transaction transaction = transactionOf(slotOf(reads.get(0)));
             flush();
+            results = transaction.results;
         }
-        return lastResults.get(lastResults.size() - 1);
+        return results.subList(results.size() - reads.size(), results.size());
     }
 
     /** Checks that the target still has all transactions. */
@@ -373,7 +383,7 @@ final class TargetWriter implements AutoCloseable {
         long count = (Long) results.get(1); // after SELECT
         if (count == before + 1) {
             counts.put(slot, count);
-            lastResults = transaction.isInDoubt ? List.of() : results;
+            transaction.results = transaction.isInDoubt ? List.of() : results;
             batch.remove(slot);
         } else if (count != before || !transaction.isInDoubt) {
             throw new UnfollowableException("the target has lost writes of the import, for example in a failover");

@@ -226,6 +226,19 @@ class StreamImportTest {
     }
 
     @Test
+    void readsFollowTheBatchAndOutliveALostReply() throws Exception {
+        try (RondoServer server =
+                        RondoServer.builder().set("cluster-enabled", "no").start();
+                BreakingProxy proxy = new BreakingProxy(server.port(), false);
+                TargetWriter writer = new TargetWriter(at(proxy.port()), COMMANDS);
+                RedisClient client = at(server.port()).server(0)) {
+            commands("RPUSH a x y", "SET b 1").forEach(writer::add);
+            assertEquals(List.of(2L, -1L), writer.readAll(commands("LLEN a", "TTL a")));
+            assertEquals("1", client.get("b"));
+        }
+    }
+
+    @Test
     void aTargetThatHasLostAcknowledgedWritesIsNoticed() throws IOException, StartException {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();

@@ -24,7 +24,8 @@ class RaftChaosIT {
 
     @Test
     void repliesAreLinearizableAlthoughAllNodesAreKilled() throws Exception {
-        Report report = run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLineAsUsersDo());
+        Report report =
+                run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLineOfLauncherWithoutC2());
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertEquals(2, report.verdict().conclusions().size(), report::toString);

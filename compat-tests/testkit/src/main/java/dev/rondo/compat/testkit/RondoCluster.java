@@ -28,6 +28,10 @@ public final class RondoCluster implements AutoCloseable {
     /** How long {@link #close} waits for incomplete copies. */
     private static final Duration COPIES_PATIENCE = Duration.ofSeconds(2);
 
+    private static final Duration FIRST_POLL = Duration.ofMillis(50);
+    /** Each poll makes the nodes examine all slots, while they need the processor to move them. */
+    private static final Duration NEXT_POLL = Duration.ofMillis(150);
+
     private static final int SLOTS = 16384;
     /** Numbers of slots that a node serves. */
     private static final Pattern SERVED = Pattern.compile("cluster_slots_primary:(\\d+)");
@@ -176,9 +180,9 @@ public final class RondoCluster implements AutoCloseable {
         return node.port() + FreePorts.GATEWAY_OFFSET;
     }
 
-    /** Like {@link #start}, with the JVM flags of the launcher and a small heap. */
+    /** Like {@link #start}, with the JVM flags of the launcher, a small heap, and without C2. */
     public static RondoCluster startWithLauncher(int size, String... directives) {
-        return startOf(RondoNodes.commandLineAsUsersDo(), size, directives);
+        return startOf(RondoNodes.commandLineOfLauncherWithoutC2(), size, directives);
     }
 
     /** Like {@link #start}, with the JVM flags of the launcher. For benchmarks. */
@@ -232,7 +236,8 @@ public final class RondoCluster implements AutoCloseable {
         try {
             Awaitility.await()
                     .atMost(FORMATION_TIMEOUT)
-                    .pollInterval(Duration.ofMillis(50))
+                    .pollDelay(FIRST_POLL)
+                    .pollInterval(NEXT_POLL)
                     .until(this::isOk);
             return this;
         } catch (ConditionTimeoutException e) {
@@ -247,7 +252,8 @@ public final class RondoCluster implements AutoCloseable {
     public void awaitServed() {
         Awaitility.await()
                 .atMost(FORMATION_TIMEOUT)
-                .pollInterval(Duration.ofMillis(50))
+                .pollDelay(FIRST_POLL)
+                .pollInterval(NEXT_POLL)
                 .ignoreExceptionsInstanceOf(UncheckedIOException.class)
                 .until(() -> sum(SERVED) == SLOTS && owners().stream().allMatch(RondoCluster::hasPrimary));
     }

@@ -13,12 +13,15 @@ import java.util.List;
  * "AsUsersDo" in their names run the launcher instead, which chooses the flags.
  */
 public final class RondoNodes {
+    /** The JVM flag that turns the optimizing compiler off. */
+    public static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
+
     private static final String HEAP = "384m";
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx" + HEAP,
             "-XX:+UseSerialGC",
             "-XX:TLABSize=128k",
-            "-XX:TieredStopAtLevel=1",
+            WITHOUT_C2,
             "-ea:dev.rondo...",
             "-Drondo.move-records=" + Boolean.getBoolean("rondo.move-records"),
             "-XX:+PrintConcurrentLocks", // in thread dumps
@@ -169,6 +172,11 @@ public final class RondoNodes {
     /** Like {@link #commandLineAsUsersDo(String)}, with a small heap. */
     public static List<String> commandLineAsUsersDo() {
         return commandLineAsUsersDo(HEAP);
+    }
+
+    /** Like {@link #commandLineAsUsersDo()}, without C2. In a node's first minute, C2 costs more than it saves. */
+    public static List<String> commandLineOfLauncherWithoutC2() {
+        return List.of("env", javaOptions("-Xmx" + HEAP + " " + WITHOUT_C2), launcher(), "server");
     }
 
     /**

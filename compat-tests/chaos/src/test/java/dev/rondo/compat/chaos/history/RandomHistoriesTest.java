@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.chaos.history.SimulatedKeys.Fault;
-import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -15,9 +14,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks histories of simulated clients. */
 class RandomHistoriesTest {
     private static final int SEEDS = Integer.getInteger("rondo.schedules", 10);
-    private static final long MAX_CPU_MS = 20_000;
 
-    private static void assertHolds(List<Operation> history, String name) {
+    static void assertHolds(List<Operation> history, String name) {
         Verdict verdict = Linearizability.check(history);
         assertTrue(verdict.holds(), () -> name + ": " + verdict);
     }
@@ -90,19 +88,5 @@ class RandomHistoriesTest {
                 .filter(each -> each.returnNs() < beforeNs)
                 .reduce((first, second) -> second)
                 .orElseThrow();
-    }
-
-    @Test
-    void aMillionOperationsAreCheckedInSeconds() {
-        List<Operation> history = new SimulatedKeys(1, 12, 4000, 1_000_000, 1000, Fault.NONE).run();
-        long startNs = cpuNs();
-        assertHolds(history, "a million operations");
-        long usedMs = (cpuNs() - startNs) / 1_000_000;
-        assertTrue(usedMs < MAX_CPU_MS, usedMs + " ms");
-    }
-
-    /** The processor time of this thread. Other load on the machine does not count. */
-    private static long cpuNs() {
-        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 }

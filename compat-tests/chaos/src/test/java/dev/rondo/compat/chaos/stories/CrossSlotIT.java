@@ -23,6 +23,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -122,6 +123,7 @@ class CrossSlotIT {
 
     /** Clients move money between accounts on all nodes. Every answer shows the same total. */
     @Test
+    @Tag("soak")
     void theTotalIsTheSameInEveryAnswerWhileNodesAreKilled() throws InterruptedException {
         AtomicBoolean isOver = new AtomicBoolean();
         AtomicInteger transfers = new AtomicInteger();

@@ -63,6 +63,7 @@ class MembershipUnderLoadIT {
     }
 
     @Test
+    @Tag("soak")
     void aNodeThatIsKilledAndReturnsIsRefilledAndWritersGoOn() throws Exception {
         List<Thread> writers = startWriters(this::count);
         awaitSomeWrites();

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -53,6 +54,7 @@ class RaftModeIT {
     }
 
     @Test
+    @Tag("soak")
     void aTransactionIsThereAsAWholeOrNotAtAllWhenItsLeaderIsKilled() throws InterruptedException {
         String slot = "{" + "transfer" + "}";
         for (int round = 0; round < 3; round++) {

@@ -23,9 +23,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
@@ -35,6 +39,8 @@ import redis.clients.jedis.RedisClusterClient;
  * its keys, it comes back and gets its data again, and all copies of a contended key end the same. The launcher starts
  * the nodes. {@code rondo chaos kills} measures how long a failover takes.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FoundingStoryIT {
     private static final int MANY = 3000;
     private static final List<String> DELETED = List.of("key 3", "key 6", "key 9");
@@ -42,7 +48,7 @@ class FoundingStoryIT {
     private RondoCluster cluster;
     private RedisClusterClient client;
 
-    @BeforeEach
+    @BeforeAll
     void threeNodesAndAClient() {
         cluster = RondoCluster.startWithLauncher(3);
         Set<HostAndPort> seeds = cluster.nodes().stream()
@@ -56,7 +62,7 @@ class FoundingStoryIT {
                 .build();
     }
 
-    @AfterEach
+    @AfterAll
     void close() {
         client.close();
         cluster.close();
@@ -97,6 +103,7 @@ class FoundingStoryIT {
     }
 
     @Test
+    @Order(1) // before a node dies, and with it some connections of the client
     void allReplicasEndWithOneValueAfterConcurrentWrites() throws Exception {
         Set<String> written = new ConcurrentSkipListSet<>();
         ExecutorService writers = Executors.newFixedThreadPool(16);

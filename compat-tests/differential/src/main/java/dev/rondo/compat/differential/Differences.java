@@ -124,9 +124,9 @@ public final class Differences {
                     && !candidate.isError());
 
     private static final Known ORDER_IN_SCRIPTS = new Known(
-            "what HGETALL gives a script has the order of the server's hash table",
+            "HGETALL in a script, and a table as a set or map, have the order of the server's hash table",
             (command, model, candidate) -> command.name().matches("(EVAL|FCALL).*")
-                    && command.args().stream().anyMatch(arg -> arg.contains("HGETALL"))
+                    && command.has(".*(HGETALL|\\{(set|map)=).*")
                     && ReplyRule.UNORDERED.same(model, candidate));
 
     /** If the candidate writes to such a slot anyway, its copies differ, and that is found. */

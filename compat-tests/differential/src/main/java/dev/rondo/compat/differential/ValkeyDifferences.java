@@ -72,6 +72,11 @@ final class ValkeyDifferences {
                                     .equals(texts(candidate)
                                             .map(ValkeyDifferences::withoutNames)
                                             .toList())),
+            new Known(
+                    "BITCOUNT checks its unit before its end.",
+                    (command, model, candidate) -> command.name().equals("BITCOUNT")
+                            && errors("ERR syntax error", "ERR value is not an integer.*")
+                                    .to(command, model, candidate)),
             new Known(WORDS, Differences::isUnknownWithoutArguments),
             wording("NOSCRIPT No matching script.", "NOSCRIPT No matching script. Please use EVAL."),
             wording("ERR Unbalanced 'xread' list.*", "ERR Unbalanced 'xread' list.*"),
@@ -85,6 +90,10 @@ final class ValkeyDifferences {
             new Avoided(
                     "The score -0 keeps its sign if the same ZADD adds a long member.",
                     command -> command.name().equals("ZADD") && command.has("-0(\\.0*)?") && command.has(".{65,}")),
+            new Avoided(
+                    "A negative offset of LIMIT counts from the end of a large sorted set.",
+                    command -> command.name().matches("Z(REV)?RANGE.*")
+                            && String.join(" ", command.args()).matches("(?is).* LIMIT -\\d.*")),
             new Avoided(
                     "An ACL selector loses the byte 255.",
                     command -> isSubcommand(command, "ACL", "SETUSER")

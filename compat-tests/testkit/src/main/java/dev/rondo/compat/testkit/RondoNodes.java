@@ -13,9 +13,7 @@ import java.util.List;
  * "AsUsersDo" in their names run the launcher instead, which chooses the flags.
  */
 public final class RondoNodes {
-    /** The JVM flag that turns the optimizing compiler off. */
-    public static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
-
+    private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
     private static final String HEAP = "384m";
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx" + HEAP,

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.RedisCli;
 import dev.rondo.compat.testkit.RepositoryRoot;
-import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.IOException;
@@ -42,8 +41,7 @@ class DemoIT {
         Path output = folder.resolve("demo.log");
         String launcher = RepositoryRoot.find().resolve("rondo").toString();
         // A shell has its background jobs ignore Ctrl-C, and they pass that on.
-        demo = new ProcessBuilder(
-                        "env", "--default-signal=INT", "RONDO_JAVA_OPTS=" + RondoNodes.WITHOUT_C2, launcher, "demo")
+        demo = new ProcessBuilder("env", "--default-signal=INT", launcher, "demo")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())

@@ -47,6 +47,9 @@ public final class MemoryUse implements MemoryBudget {
     /** Other primaries learn late that a node is full. So it may exceed its limit by the limit divided by this. */
     private static final int TOLERANCE_DIVISOR = 32;
 
+    /** The heap is half as large again as the highest limit, but the collector needs some of that. */
+    private static final int SPARE_DIVISOR = 3;
+
     /** From this limit on, the error of the estimated sums is well within the tolerance. */
     private static final long MIN_ESTIMATED_LIMIT_BYTES = 128 << 20;
 
@@ -234,6 +237,11 @@ public final class MemoryUse implements MemoryBudget {
     private long withinMaxmemory(long bytes) {
         long maxBytes = rules.maxBytes();
         return Math.max(1, Math.min(maxBytes > 0 ? maxBytes : defaultLimitBytes, bytes));
+    }
+
+    /** The working memory that a node has even at its highest limit. No value may need more to be loaded. */
+    public long spareBytes() {
+        return defaultLimitBytes / SPARE_DIVISOR;
     }
 
     /** Sets the limit that applies while maxmemory is 0. */

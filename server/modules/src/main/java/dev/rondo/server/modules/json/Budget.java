@@ -2,6 +2,7 @@ package dev.rondo.server.modules.json;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.modules.regex.BoundedRegex;
@@ -20,6 +21,8 @@ final class Budget {
     private static final int COPIED_BYTES_PER_STEP = 16;
     private static final int REGEX_STEPS_PER_STEP = 32;
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
+    /** A string is in Jackson's buffer, in a String and in UTF-8 at the same time, and each step copies it twice. */
+    private static final int BYTES_PER_PARSED_CHAR = 10;
     /** The memory of a small container without its content. */
     private static final int CONTAINER_BYTES = 80;
 
@@ -27,6 +30,7 @@ final class Budget {
 
     private final LongConsumer workingRoom;
     private final LongConsumer dataRoom;
+    private final long spareBytes;
     private long steps;
     private long stepsToMaximum;
     private long regexSteps;
@@ -34,8 +38,9 @@ final class Budget {
     private long briefBytes;
     private long builtBytes;
 
-    private Budget(long steps, LongConsumer workingRoom, LongConsumer dataRoom) {
+    private Budget(long steps, long spareBytes, LongConsumer workingRoom, LongConsumer dataRoom) {
         this.steps = steps;
+        this.spareBytes = spareBytes;
         this.stepsToMaximum = Math.max(steps, MAX_STEPS);
         this.regexSteps = Math.max(steps, BoundedRegex.MAX_STEPS);
         this.workingRoom = workingRoom;
@@ -47,6 +52,7 @@ final class Budget {
         LongConsumer working = call::requireWorkingRoom;
         Budget budget = new Budget(
                 call.mustObey() ? UNLIMITED : BASE_STEPS,
+                call.mustObey() ? UNLIMITED : call.databases().memory().spareBytes(),
                 working,
                 call.spec().is(Flag.DENYOOM) ? call::requireRoom : working);
         budget.allowFor(ObjectSize.ofArrays(call.arguments()));
@@ -55,7 +61,7 @@ final class Budget {
 
     /** For work that is linear in its input. */
     static Budget ofMemory(LongConsumer room) {
-        return new Budget(UNLIMITED, room, room);
+        return new Budget(UNLIMITED, UNLIMITED, room, room);
     }
 
     void allowFor(long inputBytes) {
@@ -110,6 +116,14 @@ final class Budget {
             allocate(bytes - briefBytes);
             briefBytes = bytes;
         }
+    }
+
+    /** Announces the parsing of one string. A restart must be able to repeat it, even if the node is full by then. */
+    void allocateToParse(long chars) {
+        if (BYTES_PER_PARSED_CHAR * chars > spareBytes) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+        allocateBriefly(BYTES_PER_PARSED_CHAR * chars);
     }
 
     /** Counts and returns a value that a parser has made. The content of a container is already counted. */

@@ -21,8 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Builds a tree from JSON text, with Jackson's streaming parser. */
 final class JsonReader {
     private static final int MAX_DECODED_AT_ONCE = 16 * 1024;
-    /** A string is in Jackson's buffer, in a String and in UTF-8 at the same time, and each step copies it twice. */
-    static final int BYTES_PER_TOKEN_CHAR = 10;
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // a shared table would keep the names of clients
@@ -63,7 +61,7 @@ final class JsonReader {
             @Override
             public int read(char[] into, int offset, int length) throws IOException {
                 tokenChars += length;
-                budget.allocateBriefly(BYTES_PER_TOKEN_CHAR * tokenChars);
+                budget.allocateToParse(tokenChars);
                 return super.read(into, offset, length);
             }
         });

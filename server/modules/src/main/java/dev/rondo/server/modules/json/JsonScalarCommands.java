@@ -110,7 +110,7 @@ final class JsonScalarCommands {
             long length = (long) start.length + suffix.length;
             JsonDocument.requireSize(length);
             json.budget.allocate(length);
-            json.budget.allocateBriefly(JsonReader.BYTES_PER_TOKEN_CHAR * length); // a restart must parse it
+            json.budget.allocateToParse(length);
             byte[] joined =
                     ByteBuffer.allocate((int) length).put(start).put(suffix).array();
             return new Outcome(joined, JsonStrings.length(joined, json.budget));

@@ -152,6 +152,15 @@ class JsonLimitsTest {
     }
 
     @Test
+    void anEmptyNodeRefusesAStringThatItCouldNotLoadWhenFull() {
+        tester.memory().defaultLimitBytes(3_000_000);
+        String half = "a".repeat(60_000);
+        store('"' + half + '"');
+        assertEquals("-" + Errors.OUT_OF_MEMORY, tester.run("JSON.STRAPPEND k $ \"" + half + '"'));
+        assertEquals("-" + Errors.OUT_OF_MEMORY, tester.run("JSON.SET k $ \"" + half + half + '"'));
+    }
+
+    @Test
     void anEffectHasNoOptionThatNeedsResp3() {
         store("[1,2]");
         tester.resp3(true);

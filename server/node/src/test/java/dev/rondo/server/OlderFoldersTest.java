@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +38,6 @@ class OlderFoldersTest {
         upgrade(ClusterVersion.V1, mode);
     }
 
-    @Tag("soak")
     @ParameterizedTest
     @ValueSource(strings = {"async", "raft"})
     void aClusterOfTheSecondVersionIsUpgradedToo(String mode) throws Exception {

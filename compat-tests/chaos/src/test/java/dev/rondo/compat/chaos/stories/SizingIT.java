@@ -81,7 +81,8 @@ class SizingIT {
         try (RondoCluster cluster = start("1g", "--commit-mode async --away-timeout " + awayTimeout)) {
             write(cluster, 0, BATCH, 3850);
             String first = "0".repeat(10);
-            long keyBytes = cluster.primaryOf(first).ask("MEMORY", "USAGE", first).asLong();
+            long keyBytes =
+                    cluster.primaryOf(first).ask("MEMORY", "USAGE", first).asLong();
             int keys = (int) (0.6 * (3L << 30) / 2 / keyBytes) / BATCH * BATCH; // three heaps, and each key twice
             write(cluster, 0, keys, 3850);
             cluster.node(2).terminate();

@@ -243,6 +243,7 @@ class ConsoleTest {
     void aPageFollowsTheNodeWhileSomebodyHoldsConnectionsOpen() throws IOException {
         try (PlainNode node = start()) {
             BufferedReader events = follow();
+            next(events, "info"); // until its request is read, it is just the oldest connection
             for (int i = 0; i < 100; i++) {
                 send("GET / HTTP/1.1\r\nHost: ");
             }

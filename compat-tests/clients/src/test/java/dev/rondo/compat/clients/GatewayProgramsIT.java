@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Spring Boot, BullMQ and redis-cli work through gateways at the same time, while a node is killed and another joins.
  * The commit mode is {@code replica}, because {@code async} may lose the last acknowledged writes of the killed node.
  */
+@Tag("in-pairs")
 @Tag("node")
 @Tag("spring")
 class GatewayProgramsIT {
@@ -51,6 +52,9 @@ class GatewayProgramsIT {
                     killAndJoin(cluster, bullmq, goOn);
                 }
                 customers.assertNothingWasForgotten();
+            } catch (RuntimeException | AssertionError e) {
+                cluster.nodes().forEach(node -> System.out.println(node + node.tail()));
+                throw e;
             }
         }
     }

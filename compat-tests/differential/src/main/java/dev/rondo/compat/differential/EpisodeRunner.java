@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -41,12 +42,17 @@ public final class EpisodeRunner {
             "the rest of an episode is left out: in mode raft, a transaction that"
                     + " watches another slot gives its keys the encodings of RESTORE";
 
+    /** A relative expiry counts from the moment when a server runs the command. */
+    private static final String LATE_EXPIRY = "an episode is played again: its expiries differ, and the servers took"
+            + " longer for one pipeline than expiries may differ";
+
     private final int modelPort;
     private final int candidatePort;
     private final Differences differences;
     private final Ending ending;
     private final boolean withEvents;
     private final Map<String, Integer> explained = new TreeMap<>();
+    private long slowestPipelineMs; // of the last episode
 
     public EpisodeRunner(int modelPort, int candidatePort, Differences differences) {
         this(modelPort, candidatePort, differences, Ending.KEYSPACES, false);
@@ -85,6 +91,17 @@ public final class EpisodeRunner {
     }
 
     Optional<Mismatch> play(List<Step> steps) {
+        Optional<Mismatch> mismatch = playOnce(steps);
+        if (slowestPipelineMs >= ReplyRule.TOLERANCE_MS
+                && mismatch.filter(Mismatch::isOfExpiry).isPresent()) {
+            explained.merge(LATE_EXPIRY, 1, Integer::sum);
+            return playOnce(steps);
+        }
+        return mismatch;
+    }
+
+    private Optional<Mismatch> playOnce(List<Step> steps) {
+        slowestPipelineMs = 0;
         try (Side model = Side.emptied(modelPort, withEvents);
                 Side candidate = Side.emptied(candidatePort, withEvents)) {
             Model kind = model.kind();
@@ -131,6 +148,7 @@ public final class EpisodeRunner {
             int connection = steps.get(from).connection();
             int to = endOfPipeline(steps, from, kind);
             List<Step> pipeline = steps.subList(from, to);
+            long sentAtNs = System.nanoTime();
             send(pipeline, model.client(connection));
             send(pipeline, candidate.client(connection));
             Optional<Mismatch> mismatch = comparePipeline(
@@ -140,6 +158,8 @@ public final class EpisodeRunner {
                     candidate.client(connection),
                     comparisons.get(connection),
                     hidesAChange);
+            slowestPipelineMs =
+                    Math.max(slowestPipelineMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentAtNs));
             if (mismatch.isEmpty() && withEvents) {
                 mismatch = compareEvents(steps.subList(firstExecuted(steps, from), to), to - 1, kind, model, candidate);
             }

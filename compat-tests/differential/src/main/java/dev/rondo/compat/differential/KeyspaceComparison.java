@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  * </ul>
  */
 final class KeyspaceComparison {
-    private static final ReplyRule CLOSE_IN_TIME = ReplyRule.within(2000);
+    private static final ReplyRule CLOSE_IN_TIME = ReplyRule.within(ReplyRule.TOLERANCE_MS);
 
     private static final Pattern DATABASE = Pattern.compile("(?m)^db(\\d+):");
 

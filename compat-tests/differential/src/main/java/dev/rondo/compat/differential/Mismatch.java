@@ -7,4 +7,8 @@ package dev.rondo.compat.differential;
  * @param subject what kind of thing differs: the name of a command, or an aspect of the keyspace
  * @param detail the answers of the model and the candidate
  */
-record Mismatch(int stepIndex, String subject, String detail) {}
+record Mismatch(int stepIndex, String subject, String detail) {
+    boolean isOfExpiry() {
+        return subject.endsWith("TTL") || subject.endsWith("EXPIRETIME");
+    }
+}

@@ -24,7 +24,7 @@ final class NewerKeyFamilies {
     /** Times that depend on the clock must be close. */
     private static final ReplyRule CLOSE_SECONDS = eachWithin(2);
 
-    static final ReplyRule CLOSE_MILLIS = eachWithin(2000);
+    static final ReplyRule CLOSE_MILLIS = eachWithin(ReplyRule.TOLERANCE_MS);
 
     private NewerKeyFamilies() {}
 

@@ -46,6 +46,9 @@ public interface ReplyRule {
     /** Valid payloads of DUMP, in whatever version and encoding the server writes. The values are not compared. */
     ReplyRule SAME_DUMP = DumpPayload::sameContent;
 
+    /** By how much the expiry of a key may differ between the servers. */
+    int TOLERANCE_MS = 2000;
+
     /** Numbers that differ by at most {@code tolerance}. For values that change with the clock during a run. */
     static ReplyRule within(long tolerance) {
         return (model, candidate) -> model.equals(candidate) || isClose(model, candidate, tolerance);

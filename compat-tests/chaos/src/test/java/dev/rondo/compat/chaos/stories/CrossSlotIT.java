@@ -35,7 +35,7 @@ class CrossSlotIT {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final RondoCluster cluster =
-            RondoCluster.start(3, "--commit-mode", "raft", "--cross-slot-transactions", "yes");
+            RondoCluster.startSmallest("--commit-mode", "raft", "--cross-slot-transactions", "yes");
 
     @AfterEach
     void close() {

@@ -63,7 +63,7 @@ class FullNodesTest {
 
     private long keys(int... numbers) {
         return IntStream.of(numbers)
-                .mapToLong(number -> (Long) nodes.ask(number, "DBSIZE"))
+                .mapToLong(number -> (Long) nodes.route(number, "DBSIZE"))
                 .sum();
     }
 
@@ -74,6 +74,11 @@ class FullNodesTest {
                         percent -> percent >= leastPercent && percent <= mostPercent);
     }
 
+    private void awaitReplicated(int replicas) {
+        long keyBytes = (Long) nodes.route(0, "MEMORY", "USAGE", "key0");
+        eventually(() -> info("stored_memory", 0, 1, 2).sum() >= (replicas + 1) * written * keyBytes);
+    }
+
     private void awaitServedWithoutNodeTwo() {
         eventually(() -> info("cluster_slots_primary", 0, 1).sum() == SlotTable.SLOTS);
     }
@@ -82,6 +87,7 @@ class FullNodesTest {
     void theSurvivorsTakeOnlyTheReplicasThatFitAndGoOnTakingWrites() {
         start("away-timeout 0");
         write(22);
+        awaitReplicated(1); // writes that are still under way may pass the watermark
         nodes.node(2).close();
         awaitServedWithoutNodeTwo();
         awaitFullest(85, 90, 0, 1);
@@ -128,8 +134,7 @@ class FullNodesTest {
         int replicas = mode.equals("raft") ? 2 : 1;
         start("commit-mode " + mode);
         write(10);
-        long keyBytes = (Long) nodes.route(0, "MEMORY", "USAGE", "key0");
-        eventually(() -> info("stored_memory", 0, 1, 2).sum() >= (replicas + 1) * written * keyBytes);
+        awaitReplicated(replicas);
         long limitBytes = info("stored_memory", 0, 1, 2).max().orElseThrow() * 100 / 98;
         IntStream.of(0, 1).forEach(number -> nodes.ask(number, "CONFIG", "SET", "maxmemory", "" + limitBytes));
 

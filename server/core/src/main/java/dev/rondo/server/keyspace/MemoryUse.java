@@ -63,12 +63,13 @@ public final class MemoryUse implements MemoryBudget {
     private final SyncBudget syncBudget = new SyncBudget(this);
     private final SnapshotBudget snapshotBudget = new SnapshotBudget(this, System::nanoTime);
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
-    private final EstimatedSum served = new EstimatedSum(STEP_BYTES);
-    private final EstimatedSum copies = new EstimatedSum(STEP_BYTES);
+    // The growth of slots, by their role at that time. A change of roles touches neither, so their total never dips.
+    private final EstimatedSum asPrimary = new EstimatedSum(STEP_BYTES);
+    private final EstimatedSum asReplica = new EstimatedSum(STEP_BYTES);
     private final LongAdder expiringBytes = new LongAdder();
     private final AtomicLong reservedBytes = new AtomicLong();
     private final AtomicLong reservedGrowthBytes = new AtomicLong(); // a part of reservedBytes
-    private final AtomicLong takenOverBytes = new AtomicLong(); // the part of served that has come by changes of roles
+    private final AtomicLong takenOverBytes = new AtomicLong(); // what changes of roles have added to served slots
     private volatile long otherBytes; // written by one thread, like peakBytes
     private volatile LongSupplier clientBytes = () -> 0;
     private volatile long headroomBytes;
@@ -114,20 +115,13 @@ public final class MemoryUse implements MemoryBudget {
      */
     void resized(boolean isServed, long bytes) {
         if (bytes != 0) {
-            (isServed ? served : copies).add(bytes);
+            (isServed ? asPrimary : asReplica).add(bytes);
         }
     }
 
     /** Called when this node begins or ceases to serve a slot with entries of this size. */
     void roleChanged(boolean isServed, long bytes) {
-        if (isServed) { // in this order, so that the growth never seems too high
-            takenOverBytes.addAndGet(bytes);
-        }
-        resized(!isServed, -bytes);
-        resized(isServed, bytes);
-        if (!isServed) {
-            takenOverBytes.addAndGet(-bytes);
-        }
+        takenOverBytes.addAndGet(isServed ? bytes : -bytes);
     }
 
     /** Called when the keys with an expiry in served slots grow by {@code bytes}. */
@@ -137,7 +131,7 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Whether served slots have keys, or with {@code onlyExpiring}, keys with an expiry. */
     public boolean hasKeys(boolean onlyExpiring) {
-        return (onlyExpiring ? expiringBytes.sum() : served.exact()) > 0;
+        return (onlyExpiring ? expiringBytes.sum() : servedBytes()) > 0;
     }
 
     /** Sets the use mark of a new key. */
@@ -206,12 +200,12 @@ public final class MemoryUse implements MemoryBudget {
 
     /** Bytes of the entries in all slots. */
     public long dataBytes() {
-        return served.exact() + copies.exact();
+        return asPrimary.exact() + asReplica.exact();
     }
 
     /** Bytes of the entries in the slots that this node serves. */
     public long servedBytes() {
-        return served.exact();
+        return asPrimary.exact() + takenOverBytes.get();
     }
 
     /** Bytes in use: entries and all other memory that counts. */
@@ -267,7 +261,7 @@ public final class MemoryUse implements MemoryBudget {
     /** Whether evictions can make room for the replicas of a lost node: the policy evicts most of the data. */
     public boolean isCache() {
         EvictionPolicy policy = rules.policy();
-        return policy.evicts() && (!policy.isVolatileOnly() || expiringBytes.sum() > served.exact() / 2);
+        return policy.evicts() && (!policy.isVolatileOnly() || expiringBytes.sum() > servedBytes() / 2);
     }
 
     /** The free chunks for long strings. */
@@ -413,7 +407,7 @@ public final class MemoryUse implements MemoryBudget {
 
     /** What writes have added to the slots of this node while it served them, minus what they have removed. */
     public long growthBytes() {
-        return served.exact() - takenOverBytes.get();
+        return asPrimary.exact();
     }
 
     /**
@@ -441,8 +435,7 @@ public final class MemoryUse implements MemoryBudget {
     public boolean isAllowed(long bytes) {
         long most = maxGrowthBytes;
         return bytes <= maxWriteBytes
-                && (served.estimate() + OVERDRAFT_BYTES - takenOverBytes.get() + bytes <= most
-                        || growthBytes() + bytes <= most);
+                && (asPrimary.estimate() + OVERDRAFT_BYTES + bytes <= most || growthBytes() + bytes <= most);
     }
 
     /** Called if this node has failed to apply a write of its cluster. A lack of memory then stops the node. */
@@ -473,18 +466,18 @@ public final class MemoryUse implements MemoryBudget {
         long mostBytes = evictors == Evictors.ALL_PRIMARIES ? toleratedBytes() : limitBytes();
         return mostBytes < MIN_ESTIMATED_LIMIT_BYTES
                 ? isAbove(mostBytes)
-                : served.estimate() + copies.estimate() + otherBytes > mostBytes && bytesAbove(mostBytes) > 0;
+                : asPrimary.estimate() + asReplica.estimate() + otherBytes > mostBytes && bytesAbove(mostBytes) > 0;
     }
 
     /** By how much {@link #storedBytes} exceeds a level; negative if it is below. Renews the estimates. */
     public long bytesAbove(long levelBytes) {
-        return served.renew() + copies.renew() + otherBytes - levelBytes;
+        return asPrimary.renew() + asReplica.renew() + otherBytes - levelBytes;
     }
 
     /** Far below the limit, it reads nothing that other threads write for each request. */
     private boolean isAbove(long limitBytes) {
         long roomBytes = limitBytes - otherBytes;
-        return served.atMost() + copies.atMost() > roomBytes && dataBytes() > roomBytes;
+        return asPrimary.atMost() + asReplica.atMost() > roomBytes && dataBytes() > roomBytes;
     }
 
     /** Whether memory use exceeds the limit, and no eviction will change that. */

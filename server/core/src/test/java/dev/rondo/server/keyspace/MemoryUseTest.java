@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class MemoryUseTest {
@@ -35,6 +36,22 @@ class MemoryUseTest {
         slot.clear();
         assertEquals(0, memory.dataBytes());
         assertFalse(memory.hasKeys(false));
+    }
+
+    /** Otherwise a sync could reserve room that the node does not have. */
+    @Test
+    void aSlotCountsAtEveryMomentWhileItsRoleChanges() {
+        add("a", 1000);
+        long bytes = memory.dataBytes();
+        CompletableFuture<Void> handovers = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 1_000_000; i++) {
+                memory.roleChanged(i % 2 == 1, bytes);
+            }
+        });
+        while (!handovers.isDone()) {
+            assertEquals(bytes, memory.dataBytes());
+        }
+        assertEquals(bytes, memory.servedBytes());
     }
 
     @Test

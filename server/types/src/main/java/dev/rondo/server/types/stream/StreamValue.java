@@ -271,11 +271,12 @@ public final class StreamValue extends Value {
     public StreamTrim.Result trim(StreamTrim trim) {
         long before = length;
         StreamId end = StreamId.MIN;
+        GroupScan scan = new GroupScan(trim.policy(), groups());
         int place = 0;
         while (place < nodes.count() && !trim.isShortEnough(length)) {
             StreamNode node = nodes.get(place);
             if (trim.limit() != 0 && before - length + node.live() > trim.limit()
-                    || trim.policy() == DeletePolicy.ACKED && node.live() > 0 && isUnread(node.id())) {
+                    || node.live() > 0 && scan.keepsAllFrom(node.id())) {
                 break;
             }
             boolean isWhole = trim.takesWhole(node, length);
@@ -284,7 +285,7 @@ public final class StreamValue extends Value {
                 length -= node.live();
                 end = node.id(node.last()).next();
             } else if (!ignoresGroups || !trim.wholeNodes()) {
-                end = trimEntries(node, trim, isWhole);
+                end = trimEntries(node, trim, scan, isWhole);
             }
             if (!isWhole) {
                 break;
@@ -302,19 +303,14 @@ public final class StreamValue extends Value {
     }
 
     /** Marks entries of a node as deleted. Returns the {@linkplain StreamTrim.Result#end end} of the trim so far. */
-    private @Nullable StreamId trimEntries(StreamNode node, StreamTrim trim, boolean isWhole) {
+    private @Nullable StreamId trimEntries(StreamNode node, StreamTrim trim, GroupScan scan, boolean isWhole) {
         int[] taken = new int[node.live()];
         int count = 0;
         int at = node.first();
         for (; at != StreamNode.NONE && (isWhole || trim.takes(node, at, length - count)); at = node.next(at)) {
-            if (node.isDeleted(at) || trim.policy() == DeletePolicy.ACKED && isNeeded(node.id(at))) {
-                continue;
+            if (!node.isDeleted(at) && scan.release(node.id(at))) {
+                taken[count++] = at;
             }
-            if (trim.policy() == DeletePolicy.DELREF) {
-                StreamId id = node.id(at);
-                groups().forEach(group -> group.acknowledge(id));
-            }
-            taken[count++] = at;
         }
         StreamId end = at == StreamNode.NONE ? node.id(node.last()).next() : node.id(at);
         node.delete(Arrays.copyOf(taken, count));
@@ -378,12 +374,8 @@ public final class StreamValue extends Value {
 
     /** Whether a group has yet to receive or to acknowledge this id. */
     boolean isNeeded(StreamId id) {
-        return isUnread(id)
-                || groups().stream().anyMatch(group -> group.pending().find(id) != null);
-    }
-
-    private boolean isUnread(StreamId id) {
-        return groups().stream().anyMatch(group -> id.isAfter(group.lastId()));
+        return groups().stream()
+                .anyMatch(group -> id.isAfter(group.lastId()) || group.pending().find(id) != null);
     }
 
     /** Records that the group receives the next entry. Its counter goes on unless it may have skipped an entry. */

@@ -328,6 +328,29 @@ class StreamValueTest {
     }
 
     @Example
+    void aTrimDoesNotAskEachGroupForEachEntry() {
+        for (DeletePolicy policy : List.of(DeletePolicy.ACKED, DeletePolicy.DELREF)) {
+            StreamValue stream = numbered(10_000, Limits.DEFAULT);
+            for (byte i = 1; i <= 100; i++) {
+                StreamGroup group = stream.addGroup(new byte[] {i}, StreamId.MAX, StreamGroup.UNKNOWN);
+                group.release(id(i * 50L, 0), 1);
+                group.release(id(i * 50L, 1), 1); // not in the stream
+                group.release(id(9_999, 0), 1);
+            }
+            boolean keepsPending = policy == DeletePolicy.ACKED;
+
+            long removed =
+                    stream.trim(new StreamTrim(0, null, false, 0, policy)).removed();
+
+            assertEquals(keepsPending ? 10_000 - 101 : 10_000, removed);
+            for (StreamGroup group : stream.groups()) {
+                assertEquals(keepsPending ? 3 : 1, group.pending().size());
+                assertTrue(group.pending().steps() < 100, group.pending().steps() + " steps");
+            }
+        }
+    }
+
+    @Example
     void anEntryTakesLittleBesideItsValues() {
         StreamValue stream = new StreamValue();
         for (int i = 0; i < 10_000; i++) {

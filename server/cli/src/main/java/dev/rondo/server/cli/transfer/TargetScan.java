@@ -4,11 +4,13 @@ import dev.rondo.server.psync.UnfollowableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
@@ -29,8 +31,29 @@ final class TargetScan {
 
     private TargetScan() {}
 
-    /** Visits the databases with keys on each primary, and flushes the writer. Starts again if slots have moved. */
+    /**
+     * Visits the databases with keys on each primary, and flushes the writer. Starts again if slots have moved, and
+     * after a failover or restart. So the visitor can see a key twice.
+     */
     static void databases(TargetWriter writer, DatabaseVisitor visitor) throws UnfollowableException {
+        Long firstFailureNs = null;
+        while (true) {
+            try {
+                visitPrimaries(writer, visitor);
+                return;
+            } catch (JedisException e) {
+                if (firstFailureNs == null) {
+                    firstFailureNs = System.nanoTime();
+                }
+                if (!TargetWriter.isTemporary(e) || System.nanoTime() - firstFailureNs > TargetWriter.MAX_RETRY_NS) {
+                    throw new UnfollowableException("a scan of the target has failed: " + Remote.reason(e));
+                }
+                LockSupport.parkNanos(TargetWriter.PAUSE_NS);
+            }
+        }
+    }
+
+    private static void visitPrimaries(TargetWriter writer, DatabaseVisitor visitor) throws UnfollowableException {
         Map<String, HostAndPort> ranges;
         boolean isComplete;
         do {
@@ -46,6 +69,7 @@ final class TargetScan {
 
     private static boolean visit(Remote node, DatabaseVisitor visitor) throws UnfollowableException {
         try (Jedis client = new Jedis(node.connection())) {
+            client.ping(); // fails while the node loads its files, when INFO would leave out databases
             Matcher databases = DATABASE.matcher(client.info("keyspace"));
             while (databases.find()) {
                 int database = Integer.parseInt(databases.group(1));

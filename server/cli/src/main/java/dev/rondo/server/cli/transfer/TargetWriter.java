@@ -25,6 +25,7 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
+import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
@@ -41,8 +42,8 @@ import redis.clients.jedis.util.IOUtils;
 final class TargetWriter implements AutoCloseable {
     private static final int MAX_BATCH_COMMANDS = 1000;
     private static final int MAX_BATCH_BYTES = 1 << 20;
-    private static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(60);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    static final long MAX_RETRY_NS = TimeUnit.SECONDS.toNanos(60);
+    static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final Pattern REFUSAL = Pattern.compile(
             "(EXECABORT .*: )?(TRYAGAIN|CLUSTERDOWN|LOADING|NOREPLICAS) .*|NOQUORUM .*" + CommitMode.NOTHING_CHANGED);
 
@@ -110,15 +111,25 @@ final class TargetWriter implements AutoCloseable {
         }
     }
 
-    /** A node of the target that answers. The one that the user has named may be gone. */
-    Remote liveNode() throws UnfollowableException {
+    /** Whether a failover or restart of the target can cause this failure. */
+    static boolean isTemporary(JedisException failure) {
+        return failure instanceof JedisConnectionException
+                || REFUSAL.matcher(Remote.reason(failure)).matches();
+    }
+
+    /**
+     * A node of the target that answers. The one that the user has named may be gone.
+     *
+     * @throws JedisConnectionException if there is none
+     */
+    Remote liveNode() {
         for (int left = 2 * nodes.size(); left > 0; left--) { // the first attempt may have an old connection
             HostAndPort node = nodes.getFirst();
             if (connect(node) != null) {
                 return target.at(node);
             }
         }
-        throw new UnfollowableException("the target does not answer: " + lastRefusal);
+        throw new JedisConnectionException("the target does not answer: " + lastRefusal);
     }
 
     /** Adds a command to the batch. For a sharded target, its keys must have one slot. */

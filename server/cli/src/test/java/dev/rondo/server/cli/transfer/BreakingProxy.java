@@ -12,16 +12,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Disconnects the client of the first transaction without a reply. The server still gets the transaction. */
+/** Disconnects the client that first sends a certain command, without a reply. The server still gets the command. */
 final class BreakingProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final AtomicBoolean hasBroken = new AtomicBoolean();
     private final CountDownLatch mayDeliver = new CountDownLatch(1);
     private final CountDownLatch delivered = new CountDownLatch(1);
+    private final String command;
     private final boolean isLate;
 
-    /** @param isLate whether the transaction waits for {@link #deliver} */
-    BreakingProxy(int serverPort, boolean isLate) throws IOException {
+    /** @param isLate whether the command waits for {@link #deliver} */
+    BreakingProxy(int serverPort, String command, boolean isLate) throws IOException {
+        this.command = command;
         this.isLate = isLate;
         start(() -> {
             while (true) {
@@ -51,7 +53,7 @@ final class BreakingProxy implements AutoCloseable {
             FutureTask<Void> replies = start(() -> forwardReplies(server, client, isMuted));
             InputStream in = client.getInputStream();
             for (byte[] bytes = next(in); bytes.length > 0; bytes = next(in)) {
-                if (Ascii.string(bytes).endsWith("EXEC\r\n") && !hasBroken.getAndSet(true)) {
+                if (Ascii.string(bytes).contains(command + "\r\n") && !hasBroken.getAndSet(true)) {
                     isMuted.set(true);
                     if (isLate) {
                         client.shutdownOutput();
@@ -83,7 +85,7 @@ final class BreakingProxy implements AutoCloseable {
         return listener.getLocalPort();
     }
 
-    /** Returns when the server has answered the transaction. */
+    /** Returns when the server has answered the command. */
     void deliver() throws InterruptedException {
         mayDeliver.countDown();
         delivered.await();

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.HostAndPort;
@@ -211,7 +212,7 @@ class StreamImportTest {
     void aWriteWithoutAReplyRunsOnce(boolean arrivesLate) throws Exception {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();
-                BreakingProxy proxy = new BreakingProxy(server.port(), arrivesLate);
+                BreakingProxy proxy = new BreakingProxy(server.port(), "EXEC", arrivesLate);
                 TargetWriter writer = new TargetWriter(at(proxy.port()), COMMANDS);
                 RedisClient client = at(server.port()).server(0)) {
             commands("INCR n").forEach(writer::add);
@@ -226,10 +227,28 @@ class StreamImportTest {
     }
 
     @Test
+    @Timeout(120)
+    void aFlushGoesOnAfterALostConnectionToTheTarget() throws Exception {
+        Selection all = new Selection(DatabaseMap.parse(), false, COMMANDS);
+        try (RondoServer server =
+                        RondoServer.builder().set("cluster-enabled", "no").start();
+                BreakingProxy proxy = new BreakingProxy(server.port(), "SCAN", false);
+                KeyCopier copier = new KeyCopier(at(server.port()), true);
+                StreamImport stream = new StreamImport(at(server.port()), at(proxy.port()), copier, COMMANDS, all);
+                RedisClient client = at(server.port()).server(0)) {
+            stream.apply(0, commands("SET before 1", "FLUSHALL", "SET after 1"));
+            stream.flush();
+            proxy.deliver();
+            stream.cleanUp();
+            assertEquals(Set.of("after"), client.keys("*"));
+        }
+    }
+
+    @Test
     void readsFollowTheBatchAndOutliveALostReply() throws Exception {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();
-                BreakingProxy proxy = new BreakingProxy(server.port(), false);
+                BreakingProxy proxy = new BreakingProxy(server.port(), "EXEC", false);
                 TargetWriter writer = new TargetWriter(at(proxy.port()), COMMANDS);
                 RedisClient client = at(server.port()).server(0)) {
             commands("RPUSH a x y", "SET b 1").forEach(writer::add);

@@ -181,6 +181,13 @@ public abstract sealed class Invocation permits Call {
         return arguments.length;
     }
 
+    /** Refuses a wrong number of arguments, for a rule that the arity of the command can't express. */
+    public void requireArity(boolean isRight) {
+        if (!isRight) {
+            throw CommandException.wrongArity(spec().fullName());
+        }
+    }
+
     public byte[] argument(int index) {
         return arguments[index];
     }

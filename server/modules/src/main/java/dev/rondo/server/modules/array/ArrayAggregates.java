@@ -2,7 +2,6 @@ package dev.rondo.server.modules.array;
 
 import static dev.rondo.server.modules.array.ArrayCommands.read;
 import static dev.rondo.server.modules.array.ArrayCommands.reading;
-import static dev.rondo.server.modules.array.ArrayCommands.requireArity;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
@@ -52,7 +51,7 @@ final class ArrayAggregates {
                 .findAny()
                 .orElseThrow(() -> new CommandException("ERR unknown operation"));
         if (operation != Operation.MATCH) {
-            requireArity(call, call.count() == 5);
+            call.requireArity(call.count() == 5);
         } else if (call.count() != 6) {
             throw new CommandException("ERR MATCH requires a value argument");
         }

@@ -68,12 +68,6 @@ final class ArrayCommands {
         Indexes.reply(call.reply(), result);
     }
 
-    static void requireArity(Call call, boolean isRight) {
-        if (!isRight) {
-            throw CommandException.wrongArity(call.spec().name());
-        }
-    }
-
     /** Whether the request goes on at this argument, which must then be the keyword. */
     static boolean hasOption(Call call, int at, String keyword) {
         if (at < call.count() && !Arguments.is(call.argument(at), keyword)) {
@@ -125,7 +119,7 @@ final class ArrayCommands {
 
     private static void scan(Call call) {
         Range range = Range.parse(call, 2);
-        requireArity(call, call.count() == 4 || call.count() == 6);
+        call.requireArity(call.count() == 4 || call.count() == 6);
         long limit = hasOption(call, 4, "limit") ? parseLimit(call.argument(5)) : Long.MAX_VALUE;
         Iterator<Element> elements = read(call).in(range).iterator();
         int mark = call.reply().mark();
@@ -190,7 +184,7 @@ final class ArrayCommands {
     }
 
     private static void setEach(Call call) {
-        requireArity(call, call.count() % 2 == 0);
+        call.requireArity(call.count() % 2 == 0);
         long[] indexes = parseIndexes(call, 2);
         call.requireRoom(indexes.length * ArrayValue.SLICE_BYTES);
         change(call, array -> {
@@ -203,7 +197,7 @@ final class ArrayCommands {
     }
 
     private static void delete(Call call, int argumentsPerRange) {
-        requireArity(call, call.count() % argumentsPerRange == 0);
+        call.requireArity(call.count() % argumentsPerRange == 0);
         long[] ends = parseIndexes(call, 1);
         Entry entry = call.write(call.argument(1), ArrayValue.class);
         if (entry == null) {

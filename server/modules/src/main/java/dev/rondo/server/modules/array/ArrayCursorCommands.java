@@ -4,7 +4,6 @@ import static dev.rondo.server.modules.array.ArrayCommands.change;
 import static dev.rondo.server.modules.array.ArrayCommands.hasOption;
 import static dev.rondo.server.modules.array.ArrayCommands.read;
 import static dev.rondo.server.modules.array.ArrayCommands.reading;
-import static dev.rondo.server.modules.array.ArrayCommands.requireArity;
 import static dev.rondo.server.modules.array.ArrayCommands.writing;
 
 import dev.rondo.server.command.Arguments;
@@ -106,7 +105,7 @@ final class ArrayCursorCommands {
             call.reply().array(0);
             return;
         }
-        requireArity(call, call.count() <= 4);
+        call.requireArity(call.count() <= 4);
         boolean isNewestFirst = hasOption(call, 3, "rev");
         ArrayValue array = read(call);
         int count = Math.toIntExact(Math.min(wanted, array.size()));

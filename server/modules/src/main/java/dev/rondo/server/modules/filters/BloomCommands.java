@@ -13,7 +13,6 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyDouble;
 import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.replyItemError;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
-import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
 import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.room;
 import static dev.rondo.server.modules.filters.FilterCommands.valueOrNull;
@@ -139,7 +138,7 @@ final class BloomCommands {
     }
 
     private static void info(Call call) {
-        requireArity(call, call.count() <= 3);
+        call.requireArity(call.count() <= 3);
         BloomFilter filter = read(call);
         boolean wantsAll = call.count() == 2;
         List<Info> fields = Stream.of(Info.values())

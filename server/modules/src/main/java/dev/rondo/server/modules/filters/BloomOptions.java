@@ -10,7 +10,6 @@ import static dev.rondo.server.modules.filters.FilterCommands.keyword;
 import static dev.rondo.server.modules.filters.FilterCommands.propagate;
 import static dev.rondo.server.modules.filters.FilterCommands.real;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
-import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
 import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 
 import dev.rondo.server.command.Call;
@@ -48,7 +47,7 @@ final class BloomOptions {
     }
 
     static BloomOptions ofReserve(Call call) {
-        requireArity(call, call.count() <= 7);
+        call.requireArity(call.count() <= 7);
         BloomOptions options = new BloomOptions(call);
         options.errorRate = real(call, 2, "ERR bad error rate");
         require(Fields.isFraction(options.errorRate), "ERR error rate must be in the range (0.000000, 1.000000)");
@@ -93,7 +92,7 @@ final class BloomOptions {
                 case "validatescaleto" -> scaleTo = integer(call, ++at, 1, Long.MAX_VALUE, "Bad capacity");
                 case "items" -> {
                     firstItem = at + 1;
-                    requireArity(call, firstItem < call.count());
+                    call.requireArity(firstItem < call.count());
                 }
                 default -> throw new CommandException(UNKNOWN_ARGUMENT);
             }
@@ -101,7 +100,7 @@ final class BloomOptions {
         if (scheme instanceof RedisBloom) { // Valkey has wider limits, and needs no items
             require(capacity <= FilterDefaults.MAX_CAPACITY, "Bad capacity");
             require(expansion <= FilterDefaults.MAX_EXPANSION, "Bad expansion");
-            requireArity(call, firstItem < call.count() || scaleTo > 0);
+            call.requireArity(firstItem < call.count() || scaleTo > 0);
         }
         if (isNonscaling) {
             expansion = BloomFilter.NO_EXPANSION;
@@ -115,7 +114,7 @@ final class BloomOptions {
     }
 
     private void useSeed(Call call, int at) {
-        requireArity(call, at < call.count());
+        call.requireArity(at < call.count());
         require(call.argument(at).length == ValkeyBloom.SEED_BYTES, "ERR invalid seed");
         scheme = new ValkeyBloom(call.argument(at), scheme.tightening());
     }

@@ -12,7 +12,6 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyField;
 import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.replyItemError;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
-import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
 import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
 
@@ -73,7 +72,7 @@ final class CountMinCommands {
     }
 
     private static void incrementBy(Call call) {
-        requireArity(call, call.count() % 2 == 0);
+        call.requireArity(call.count() % 2 == 0);
         Entry entry = write(call);
         for (int at = 3; at < call.count(); at += 2) {
             require(integer(call, at, "CMS: Cannot parse number") >= 0, "CMS: Number cannot be negative");

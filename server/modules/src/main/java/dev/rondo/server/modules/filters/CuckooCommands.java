@@ -15,7 +15,6 @@ import static dev.rondo.server.modules.filters.FilterCommands.reading;
 import static dev.rondo.server.modules.filters.FilterCommands.replyField;
 import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
-import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
 import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.room;
 import static dev.rondo.server.modules.filters.FilterCommands.valueOrNull;
@@ -83,7 +82,7 @@ final class CuckooCommands {
     }
 
     private static void reserve(Call call) {
-        requireArity(call, call.count() % 2 == 1);
+        call.requireArity(call.count() % 2 == 1);
         FilterDefaults defaults = call.databases().filterDefaults();
         long capacity = integer(call, 2, "Bad capacity");
         int iterations = option(call, "MAXITERATIONS", defaults.cuckooIterations(), 1, FilterDefaults.MAX_ITERATIONS);
@@ -178,7 +177,7 @@ final class CuckooCommands {
                 default -> throw new CommandException(UNKNOWN_ARGUMENT);
             }
         }
-        requireArity(call, firstItem < call.count());
+        call.requireArity(firstItem < call.count());
         Entry entry = open(call, capacity, mayCreate);
         call.reply().array(call.count() - firstItem);
         addItems(call, entry, firstItem, mode, result -> {

@@ -66,24 +66,18 @@ final class FilterCommands {
         return value;
     }
 
-    static void requireArity(Call call, boolean condition) {
-        if (!condition) {
-            throw CommandException.wrongArity(call.spec().fullName());
-        }
-    }
-
     static long integer(Call call, int index, String error) {
         return integer(call, index, Long.MIN_VALUE, Long.MAX_VALUE, error);
     }
 
     static long integer(Call call, int index, long least, long most, String error) {
-        requireArity(call, index < call.count());
+        call.requireArity(index < call.count());
         return Arguments.toLong(call.argument(index), least, most, error);
     }
 
     /** Accepts infinities, but not NaN. */
     static double real(Call call, int index, String error) {
-        requireArity(call, index < call.count());
+        call.requireArity(index < call.count());
         double value = ScoreText.parse(call.argument(index));
         require(!Double.isNaN(value), error);
         return value;

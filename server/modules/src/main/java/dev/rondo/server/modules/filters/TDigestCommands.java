@@ -11,7 +11,6 @@ import static dev.rondo.server.modules.filters.FilterCommands.real;
 import static dev.rondo.server.modules.filters.FilterCommands.replyDouble;
 import static dev.rondo.server.modules.filters.FilterCommands.replyField;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
-import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
 import static dev.rondo.server.modules.filters.FilterCommands.valueOrNull;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
 
@@ -88,7 +87,7 @@ final class TDigestCommands {
 
     private static void create(Call call) {
         boolean hasOption = call.count() == 4;
-        requireArity(call, hasOption || call.count() == 2);
+        call.requireArity(hasOption || call.count() == 2);
         require(write(call) == null, ERR + "key already exists");
         require(!hasOption || indexOf(call, 2, "compression") >= 0, WRONG_KEYWORD);
         long compression = hasOption ? compression(call, 3) : DEFAULT_COMPRESSION;
@@ -126,7 +125,7 @@ final class TDigestCommands {
         Entry entry = write(call);
         long count = integer(call, 2, ERR + "error parsing numkeys");
         require(count > 0, ERR + "numkeys needs to be a positive integer");
-        requireArity(call, count <= call.count() - 3);
+        call.requireArity(count <= call.count() - 3);
         int optionsAt = 3 + (int) count;
         int compressionAt = indexOf(call, optionsAt, "compression");
         boolean overrides = indexOf(call, optionsAt, "override") >= 0;

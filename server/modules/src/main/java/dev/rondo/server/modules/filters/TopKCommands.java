@@ -12,7 +12,6 @@ import static dev.rondo.server.modules.filters.FilterCommands.replyField;
 import static dev.rondo.server.modules.filters.FilterCommands.replyForEachItem;
 import static dev.rondo.server.modules.filters.FilterCommands.replyItemError;
 import static dev.rondo.server.modules.filters.FilterCommands.require;
-import static dev.rondo.server.modules.filters.FilterCommands.requireArity;
 import static dev.rondo.server.modules.filters.FilterCommands.requireRoom;
 import static dev.rondo.server.modules.filters.FilterCommands.writing;
 
@@ -58,7 +57,7 @@ final class TopKCommands {
 
     private static void reserve(Call call) {
         boolean hasOptions = call.count() == 6;
-        requireArity(call, hasOptions || call.count() == 3);
+        call.requireArity(hasOptions || call.count() == 3);
         require(call.write(call.argument(1)) == null, "TopK: key already exists");
         long k = integer(call, 2, 1, Table.MAX_COUNTER, "TopK: invalid k");
         long width = hasOptions ? integer(call, 3, 1, Table.MAX_COUNTER, "TopK: invalid width") : DEFAULT_WIDTH;
@@ -83,7 +82,7 @@ final class TopKCommands {
 
     /** As in Redis, the items before an invalid increment are counted, and its error ends the reply. */
     private static void incrementBy(Call call) {
-        requireArity(call, call.count() % 2 == 0);
+        call.requireArity(call.count() % 2 == 0);
         Entry entry = write(call);
         TopK sketch = Call.valueOf(entry, TopK.class);
         Work.admit(call, 2, sketch::stepsToAdd);
@@ -115,7 +114,7 @@ final class TopKCommands {
     }
 
     private static void list(Call call) {
-        requireArity(call, call.count() <= 3);
+        call.requireArity(call.count() <= 3);
         boolean withCount = call.count() == 3;
         require(!withCount || !keyword(call.argument(2), List.of("withcount")).isEmpty(), "WITHCOUNT keyword expected");
         List<TopItems.Item> ranking = read(call).ranking();

@@ -31,7 +31,7 @@ final class JsonArrayCommands {
     }
 
     private static void append(JsonCall json) {
-        json.requireArity(json.has(3));
+        json.call.requireArity(json.has(3));
         add(json, 3, size -> size);
     }
 
@@ -111,7 +111,7 @@ final class JsonArrayCommands {
     }
 
     private static void index(JsonCall json) {
-        json.requireArity(!json.has(6));
+        json.call.requireArity(!json.has(6));
         long start = json.has(4) ? json.integer(4) : 0;
         long stop = json.has(5) ? json.integer(5) : 0;
         Object wanted = json.value(3);

@@ -74,12 +74,6 @@ final class JsonCall {
 
     // ---- arguments ----
 
-    void requireArity(boolean isRight) {
-        if (!isRight) {
-            throw CommandException.wrongArity(call.spec().fullName());
-        }
-    }
-
     boolean has(int index) {
         return index < call.count();
     }
@@ -89,7 +83,7 @@ final class JsonCall {
     }
 
     byte[] argument(int index) {
-        requireArity(has(index));
+        call.requireArity(has(index));
         return call.argument(index);
     }
 

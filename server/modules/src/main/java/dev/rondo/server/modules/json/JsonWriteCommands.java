@@ -89,7 +89,7 @@ final class JsonWriteCommands {
 
     /** Stores nothing until all triplets have succeeded. A triplet sees the results of those before it. */
     private static void mset(JsonCall json) {
-        json.requireArity(json.call.count() % 3 == 1);
+        json.call.requireArity(json.call.count() % 3 == 1);
         Map<String, Object> roots = new LinkedHashMap<>();
         boolean isComplete = true;
         for (int i = 1; json.has(i); i += 3) {
@@ -197,7 +197,7 @@ final class JsonWriteCommands {
     }
 
     private static void clear(JsonCall json) {
-        json.requireArity(!json.has(3));
+        json.call.requireArity(!json.has(3));
         Object root = json.existingRoot(JsonCall.NO_KEY);
         Edit edit = Edit.of(json.path(2).find(root, json.budget), JsonWriteCommands::isClearable, json.budget)
                 .outermost();

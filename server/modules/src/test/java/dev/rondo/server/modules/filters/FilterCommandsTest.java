@@ -41,8 +41,9 @@ class FilterCommandsTest {
     }
 
     /**
-     * A case is "command => reply in RESP2 | reply in RESP3". It has only the latter if RESP2 differs just in maps and
-     * doubles. Three dots stand for the rest of a reply. No command may create the key x.
+     * A case is "command => reply in RESP2 | reply in RESP3", or just "command => reply in RESP3". In the short form,
+     * RESP2 must give the same reply with arrays for maps, and strings for doubles. Three dots stand for the rest of a
+     * reply. No command may create the key x.
      */
     @ParameterizedTest
     @ValueSource(strings = {"bloom", "cuckoo", "count-min", "top-k", "t-digest"})
@@ -209,6 +210,13 @@ class FilterCommandsTest {
             assertEquals("-" + Work.TOO_MUCH, server.run(command + " 1".repeat(10_000)), command);
             assertEquals(List.of(), server.effects());
         }
+    }
+
+    @Test
+    void aBloomFilterWithManyHashesRefusesAVeryLongLookup() {
+        server.checked(false);
+        server.run("BF.RESERVE b 1e-300 10");
+        assertEquals("-" + Work.TOO_MUCH, server.run("BF.MEXISTS b" + " 1".repeat(600_000)));
     }
 
     @Test

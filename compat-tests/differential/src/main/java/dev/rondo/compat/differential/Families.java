@@ -47,11 +47,11 @@ public final class Families {
                     case OLDER_REDIS -> List.of();
                     case REDIS ->
                         List.of(
-                                NewerKeyFamilies.ofBoth(),
-                                NewerKeyFamilies.ofRedis(),
+                                Redis8AndValkeyFamilies.ofBoth(),
+                                Redis8AndValkeyFamilies.ofRedis(),
                                 Redis8StreamFamily.streams(),
                                 ArrayFamily.arrays());
-                    case VALKEY -> List.of(NewerKeyFamilies.ofBoth(), NewerKeyFamilies.ofValkey());
+                    case VALKEY -> List.of(Redis8AndValkeyFamilies.ofBoth(), Redis8AndValkeyFamilies.ofValkey());
                 };
         return Stream.concat(common().stream(), newer.stream()).toList();
     }

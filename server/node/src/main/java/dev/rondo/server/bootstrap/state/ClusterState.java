@@ -142,8 +142,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
     /** Waits for the state of the other members. Then adds what this node's configuration changes. */
     public void catchUp() throws StartException, IOException, InterruptedException {
         try {
-            Config.directives().forEach(each -> requireUpgradeFor(NewerState.refusal(each.name(), config.text(each))));
-            usersAtStart.forEach(user -> requireUpgradeFor(NewerState.refusal(user)));
+            Config.directives()
+                    .forEach(each -> requireUpgradeFor(Version3Settings.refusal(each.name(), config.text(each))));
+            usersAtStart.forEach(user -> requireUpgradeFor(Version3Settings.refusal(user)));
         } catch (CommandException e) {
             throw new StartException(e.getMessage().substring("ERR ".length()), e);
         }
@@ -185,7 +186,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkUsers(List<User> changed) {
-        changed.forEach(user -> requireUpgradeFor(NewerState.refusal(user)));
+        changed.forEach(user -> requireUpgradeFor(Version3Settings.refusal(user)));
         synchronized (store) {
             users.check(changed);
         }
@@ -209,7 +210,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkSettings(Map<String, String> texts) {
-        texts.forEach((name, text) -> requireUpgradeFor(NewerState.refusal(name, text)));
+        texts.forEach((name, text) -> requireUpgradeFor(Version3Settings.refusal(name, text)));
         Map<String, Integer> sizes = new HashMap<>();
         texts.forEach((name, text) -> {
             if (requireNonNull(Config.find(name)).isOfCluster()) {

@@ -20,13 +20,13 @@ import static dev.rondo.compat.differential.Families.expiryOption;
 import static dev.rondo.compat.differential.HashFamilies.field;
 
 /** The commands and options for strings, hashes and sorted sets that came after Redis 7.2. */
-final class NewerKeyFamilies {
+final class Redis8AndValkeyFamilies {
     /** Times that depend on the clock must be close. */
     private static final ReplyRule CLOSE_SECONDS = eachWithin(2);
 
     static final ReplyRule CLOSE_MILLIS = eachWithin(ReplyRule.TOLERANCE_MS);
 
-    private NewerKeyFamilies() {}
+    private Redis8AndValkeyFamilies() {}
 
     /** Well-formed requests that Redis 8 and Valkey 9 answer alike. */
     static CommandFamily ofBoth() {

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the settings and rules of users that nodes before cluster version 3 can't follow. Pure functions. */
-final class NewerState {
+final class Version3Settings {
     private static final String UNTIL_FINISH = " in this cluster until 'rondo admin upgrade finish'";
 
     private static final Map<String, Pattern> SETTINGS = Map.of(
@@ -26,7 +26,7 @@ final class NewerState {
             + "|clusterscan|trimslots|sflush|stralgo|post|host:"
             + ")(\\|.*)?");
 
-    private NewerState() {}
+    private Version3Settings() {}
 
     /** The reason to refuse a value of a directive; null if there is none. */
     static @Nullable String refusal(String directive, String value) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Commands and options since Redis 7.2, also for machines without Redis 8 or Valkey. "@" stands for a hash tag. */
-class NewerKeyCommandsTest {
+class Redis8AndValkeyCommandsTest {
     private final PrimaryAndReplica pair = new PrimaryAndReplica();
 
     /** Returns the words of the last reply. */

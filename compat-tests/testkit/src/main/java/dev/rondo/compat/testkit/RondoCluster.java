@@ -3,7 +3,9 @@ package dev.rondo.compat.testkit;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.keyspace.KeySlot;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +40,7 @@ public final class RondoCluster implements AutoCloseable {
     /** Numbers of slots that a node serves, or has a complete copy of. */
     private static final Pattern HELD = Pattern.compile("cluster_slots_(?:primary|replica):(\\d+)");
 
+    private static final Pattern MOVING = Pattern.compile("cluster_slots_moving:(\\d+)");
     private static final Pattern ENDED = Pattern.compile("raft_leaderships_ended:(\\d+)");
 
     private static @Nullable RondoCluster shared; // null until it is needed
@@ -305,8 +308,9 @@ public final class RondoCluster implements AutoCloseable {
         return isRaft() ? slotOf(key) / unit == slotOf(other) / unit : nodes.size() <= 2;
     }
 
-    private int slotOf(String key) {
-        return (int) anyNode().ask("CLUSTER", "KEYSLOT", key).asLong();
+    /** The slot of a key, which is its index in {@link #owners}. */
+    public static int slotOf(String key) {
+        return KeySlot.of(key.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /** All nodes in the order of their start, including killed ones. */
@@ -413,6 +417,7 @@ public final class RondoCluster implements AutoCloseable {
         return size > 0
                 && alive().stream().allMatch(node -> isOk(node, size))
                 && sum(HELD) == SLOTS * Math.min(size, copies)
+                && (isRaft() || sum(MOVING) == 0) // replicas may still move when the primaries are even
                 && sum(SERVED) == SLOTS; // a node knows a table a moment before it serves by it
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
  */
 public final class RondoNodes {
     private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
+    private static final String SLOW_ELECTIONS = "-Drondo.election-ticks=60";
     private static final String HEAP = "384m";
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx" + HEAP,
@@ -86,10 +87,11 @@ public final class RondoNodes {
         return prepare(commandLine(), port, otherBusPorts, directives).launch();
     }
 
-    /** Like {@link #launchInOwnJvm}, with a heap of this size. */
+    /** Like {@link #launchInOwnJvm}, with a heap of this size. Raft leaders stay during long garbage collections. */
     static ServerProcess launchWithHeap(String heap, int port, List<Integer> otherBusPorts, String... directives) {
-        return prepare(java(flagsWithHeap(heap)), port, otherBusPorts, directives)
-                .launch();
+        List<String> flags = flagsWithHeap(heap);
+        flags.add(SLOW_ELECTIONS);
+        return prepare(java(flags), port, otherBusPorts, directives).launch();
     }
 
     /** Like {@link #launch}, with a Raft election timeout of three seconds in place of half a second. */
@@ -100,7 +102,7 @@ public final class RondoNodes {
     /** Like {@link #commandLine()}, with a Raft election timeout of three seconds. */
     public static List<String> commandLineWithSlowElections() {
         List<String> flags = new ArrayList<>(JVM_FLAGS);
-        flags.add("-Drondo.election-ticks=60");
+        flags.add(SLOW_ELECTIONS);
         return java(flags);
     }
 

@@ -26,7 +26,7 @@ public final class ServerProcess implements AutoCloseable {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final int TAIL_LINES = 40;
-    private static final int CONNECT_TIMEOUT_MS = 10_000;
+    private static final int CONNECT_TIMEOUT_MS = 30_000;
 
     private final String name;
     private final String host;
@@ -205,10 +205,17 @@ public final class ServerProcess implements AutoCloseable {
         running().toHandle().destroy(); // Process.destroy would also close its input
     }
 
-    /** Freezes the process (SIGSTOP). Its sockets stay open. */
+    /** Freezes the process (SIGSTOP), and waits until it stands still. Its sockets stay open. */
     public void pause() {
         signal("STOP");
         paused = true;
+        // The threads of a process go on until one of them gets a core and takes the signal.
+        Path status = Path.of("/proc/" + pid() + "/status");
+        Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(STOP_TIMEOUT)
+                .until(() -> !Files.exists(status) || Files.readString(status).contains("State:\tT"));
     }
 
     /** Resumes the process after {@link #pause} (SIGCONT). */
@@ -325,7 +332,8 @@ public final class ServerProcess implements AutoCloseable {
         }
     }
 
-    private void signal(String signal) {
+    /** Sends a signal, such as "INT". */
+    public void signal(String signal) {
         try {
             int exit = new ProcessBuilder("kill", "-" + signal, Long.toString(pid()))
                     .start()

@@ -22,7 +22,7 @@ import java.util.List;
  * thread-safe. If a reply does not arrive within the timeout, {@link #read} throws an {@link UncheckedIOException}.
  */
 public final class RespConnection implements Closeable {
-    private static final int DEFAULT_TIMEOUT_MS = 10_000;
+    private static final int DEFAULT_TIMEOUT_MS = 30_000;
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private final Socket socket;

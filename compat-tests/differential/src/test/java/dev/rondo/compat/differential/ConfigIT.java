@@ -101,6 +101,8 @@ class ConfigIT {
                 repl-backlog-size|0
                 repl-backlog-size|2mb
                 shutdown-on-sigterm|x
+                shutdown-on-sigterm|NOW nosave default
+                shutdown-on-sigterm|save nosave
                 shutdown-on-sigterm|default
                 enable-debug-command|yes
                 replicaof|no one

@@ -10,6 +10,7 @@ import dev.rondo.server.bootstrap.process.PidFile;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.ConfigReader;
+import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.Systemd;
 import dev.rondo.server.resp.Ascii;
@@ -46,10 +47,21 @@ public final class Rondo {
     }
 
     /** Stops the node in order, after a signal or after the main thread's exit. */
-    private static void stop(NodeLifecycle server, PidFile pidFile) {
-        server.close();
+    private static void stop(NodeLifecycle server, Config config, PidFile pidFile) {
+        server.closeAfterSignal(signalOptions(config));
         pidFile.close();
         haltAfter(server);
+    }
+
+    /** Java has no public API for signals. But the thread that waits for the shutdown hooks is named after one. */
+    private static SignalOptions signalOptions(Config config) {
+        List<String> threads = Thread.getAllStackTraces().keySet().stream()
+                .map(Thread::getName)
+                .toList();
+        if (threads.contains("SIGINT handler")) {
+            return config.get(Config.SHUTDOWN_ON_SIGINT);
+        }
+        return config.get(Config.SHUTDOWN_ON_SIGTERM);
     }
 
     /**
@@ -145,7 +157,7 @@ public final class Rondo {
         NodeLifecycle server = prepare(config, startNs);
         server.allowRestart(() -> configurationFault(server, arguments));
         PidFile pidFile = PidFile.write(config);
-        Thread hook = new Thread(() -> stop(server, pidFile), "shutdown");
+        Thread hook = new Thread(() -> stop(server, config, pidFile), "shutdown");
         Runtime.getRuntime().addShutdownHook(hook);
         server.open();
         tellThatItServes(systemd);

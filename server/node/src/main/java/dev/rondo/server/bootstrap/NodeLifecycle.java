@@ -5,6 +5,7 @@ import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.group.Group;
 import java.nio.file.Path;
@@ -145,6 +146,11 @@ public final class NodeLifecycle implements AutoCloseable {
     @Override
     public void close() {
         stopSequence.close();
+    }
+
+    /** Like {@link #close}, with the options that are configured for the signal. */
+    public void closeAfterSignal(SignalOptions options) {
+        stopSequence.closeAfterSignal(options);
     }
 
     /**

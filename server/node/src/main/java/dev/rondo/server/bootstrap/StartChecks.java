@@ -82,7 +82,7 @@ final class StartChecks {
         if (config.form() != Form.SHARDED) {
             return;
         }
-        boolean hasLog = config.get(Config.APPEND_ONLY) || ConfiguredCommits.isRaft(config);
+        boolean hasLog = hasLog(config);
         if (hasLog && config.isGiven(Config.SAVE) && config.savesKeys()) {
             config.effectless().add(Config.SAVE.name());
         }
@@ -91,10 +91,24 @@ final class StartChecks {
         }
         try {
             checkPoints(config.get(Config.SAVE));
+            checkSignalOptions(config);
         } catch (ConfigException e) {
             throw new StartException(e);
         }
         config.checkChanges(Config.SAVE, StartChecks::checkPoints);
+        config.checkChanges(StartChecks::checkSignalOptions);
+    }
+
+    private static boolean hasLog(Config config) {
+        return config.get(Config.APPEND_ONLY) || ConfiguredCommits.isRaft(config);
+    }
+
+    private static void checkSignalOptions(Config config) throws ConfigException {
+        for (var directive : List.of(Config.SHUTDOWN_ON_SIGINT, Config.SHUTDOWN_ON_SIGTERM)) {
+            if (config.get(directive).saves() && !hasLog(config)) {
+                throw new ConfigException(directive.name() + " " + NOT_IN_CLUSTER);
+            }
+        }
     }
 
     /**

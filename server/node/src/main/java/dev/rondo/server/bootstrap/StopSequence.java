@@ -12,6 +12,7 @@ import dev.rondo.server.cluster.GracefulLeave;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
@@ -219,6 +220,22 @@ final class StopSequence {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** See {@link NodeLifecycle#closeAfterSignal}. */
+    void closeAfterSignal(SignalOptions options) {
+        if (options.skipsHandover() && gracefulLeave != null) {
+            gracefulLeave.hurry();
+        }
+        if (isClosing()) {
+            return; // SHUTDOWN has decided about the snapshot
+        }
+        if (options.skipsSaving()) {
+            storage.endWithoutSaving();
+        } else if (options.saves() && config.form() == Form.SINGLE) {
+            storage.endWithSnapshot();
+        }
+        close();
     }
 
     /** See {@link NodeLifecycle#close}. */

@@ -421,6 +421,12 @@ public final class Config {
      * server, a stop or switch waits so long for running requests.
      */
     public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
+    /** Options of SHUTDOWN for a stop by SIGTERM: save, nosave, now. The process always ends, as with force. */
+    public static final Directive<SignalOptions> SHUTDOWN_ON_SIGTERM =
+            add(ofNode("shutdown-on-sigterm", SignalOptions.DEFAULT, SignalOptions.PARSER));
+    /** Like shutdown-on-sigterm, for SIGINT (Ctrl-C). */
+    public static final Directive<SignalOptions> SHUTDOWN_ON_SIGINT =
+            add(ofNode("shutdown-on-sigint", SignalOptions.DEFAULT, SignalOptions.PARSER));
     /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk. */
     public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
     /** Maximum number of slots that move for balance at once. */

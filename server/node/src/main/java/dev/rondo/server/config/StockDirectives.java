@@ -4,7 +4,6 @@ import static dev.rondo.server.config.Directive.fixed;
 import static dev.rondo.server.config.Directive.withoutEffect;
 import static dev.rondo.server.config.ValueParsers.bytes;
 import static dev.rondo.server.config.ValueParsers.choice;
-import static dev.rondo.server.config.ValueParsers.choices;
 import static dev.rondo.server.config.ValueParsers.count;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.string;
@@ -28,9 +27,6 @@ import java.util.List;
  */
 final class StockDirectives {
     private static final int MOST = Integer.MAX_VALUE;
-
-    private static final String ALWAYS_ORDERLY =
-            "a node that is told to stop always hands over its slots first; leave it out, and see leave-timeout";
 
     private StockDirectives() {}
 
@@ -83,17 +79,11 @@ final class StockDirectives {
                 withoutEffect("watchdog-period", 0, integer(0, MOST)).with(Trait.HIDDEN),
                 withoutEffect("ignore-warnings", "", string()),
                 withoutEffect("enable-module-command", "no", choice("no", "yes", "local"))
-                        .with(Trait.IMMUTABLE),
-                fixed("shutdown-on-sigint", "default", signalOptions(), ALWAYS_ORDERLY),
-                fixed("shutdown-on-sigterm", "default", signalOptions(), ALWAYS_ORDERLY));
+                        .with(Trait.IMMUTABLE));
     }
 
     private static boolean areNumbers(String[] words) {
         return Arrays.stream(words).allMatch(word -> word.matches("-?[0-9]{1,18}"));
-    }
-
-    private static ValueParser<String> signalOptions() {
-        return withSynonym(choices("default", "save", "nosave", "now", "force"), "failover", "default");
     }
 
     private static List<Directive<?>> memory() {

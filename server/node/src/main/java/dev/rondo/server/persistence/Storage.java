@@ -126,7 +126,7 @@ public final class Storage {
     private final Snapshots snapshots;
     private final Aof aof;
     private volatile boolean isLoading = true;
-    private volatile boolean savesAtEnd = true;
+    private volatile LastSnapshot lastSnapshot = LastSnapshot.WITH_SAVE_POINTS;
     private volatile @Nullable Load load;
 
     /**
@@ -362,12 +362,18 @@ public final class Storage {
 
     // ---- the end ----
 
+    private enum LastSnapshot {
+        WITH_SAVE_POINTS,
+        ALWAYS,
+        NEVER
+    }
+
     /** Saves the keys when no client can change them any more, if the node saves its keys at all. Ends the AOF. */
     public void close() throws IOException {
         snapshots.end();
         writer.cancel();
         try {
-            if (savesAtEnd() && config.savesKeys()) {
+            if (savesAtEnd() && wantsSnapshot()) {
                 snapshots.saveLast();
             }
         } finally {
@@ -388,11 +394,20 @@ public final class Storage {
 
     /** Whether {@link #close} saves the keys: to a snapshot, or to the first base file of an AOF. */
     public boolean savesAtEnd() {
-        return !isLoading && savesAtEnd && (config.savesKeys() || aof.isBeginning());
+        return !isLoading && lastSnapshot != LastSnapshot.NEVER && (wantsSnapshot() || aof.isBeginning());
+    }
+
+    private boolean wantsSnapshot() {
+        return lastSnapshot == LastSnapshot.ALWAYS || config.savesKeys();
+    }
+
+    /** Decides that {@link #close} saves a snapshot even without save points. */
+    public void endWithSnapshot() {
+        lastSnapshot = LastSnapshot.ALWAYS;
     }
 
     /** Decides that {@link #close} does not save the keys. */
     public void endWithoutSaving() {
-        savesAtEnd = false;
+        lastSnapshot = LastSnapshot.NEVER;
     }
 }

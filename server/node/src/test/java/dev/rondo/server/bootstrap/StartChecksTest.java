@@ -25,6 +25,19 @@ class StartChecksTest {
     }
 
     @Test
+    void aClusterNodeWithoutALogCannotPromiseToSaveOnASignal() throws Exception {
+        StartChecks.run(config);
+        Map<String, String> saving = Map.of("shutdown-on-sigterm", "failover save");
+
+        String refusal =
+                assertThrows(ConfigException.class, () -> config.setAll(saving)).getMessage();
+
+        assertTrue(refusal.contains("appendonly yes"), refusal);
+        config.setAll(Map.of("appendonly", "yes"));
+        config.setAll(saving);
+    }
+
+    @Test
     void theMaxmemoryOfALargerPrimaryBlocksNoOtherChange() throws Exception {
         StartChecks.run(config);
         config.follow(Map.of("maxmemory", "9000gb"));

@@ -48,7 +48,7 @@ class DirectiveTest {
         for (List<String> wrong : List.of(
                 List.of("socket-mark-id", "1"),
                 List.of("cluster-replica-no-failover", "yes"),
-                List.of("shutdown-on-sigterm", "save"))) {
+                List.of("bind-source-addr", "10.0.0.1"))) {
             String reason = assertThrows(ConfigException.class, () -> config.set(wrong.get(0), wrong.get(1)))
                     .getMessage();
             assertTrue(reason.contains("leave it out"), reason);

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +65,42 @@ class LastRepliesTest {
         }
     }
 
+    /**
+     * Clients take a closed connection for a failure, and wait before they try again. The node's clock starts when the
+     * node first reads it. It then advances only to the last request, so a slow test can't look like a quiet client.
+     */
+    @Test
+    void aNodeThatHasHandedOverRedirectsClientsUntilTheyHaveLearntTheWay() throws StartException {
+        AtomicReference<Long> nowNs = new AtomicReference<>();
+        LongSupplier clock = () -> nowNs.updateAndGet(now -> now == null ? System.nanoTime() : now);
+        try (LocalCluster cluster = PlainNode.clusterWithRedirectTime(clock, 3);
+                WireClient client = WireClient.to(cluster.primaryOf("key").port())) {
+            assertEquals("OK", client.call("SET", "key", "value"));
+            CompletableFuture<Void> stopped = CompletableFuture.runAsync(cluster.primaryOf("key")::close);
+            try {
+                await().atMost(Duration.ofSeconds(60)).until(() -> {
+                    Object reply = client.call("GET", "key");
+                    assertTrue("value".equals(reply) || isRedirect(reply), String.valueOf(reply));
+                    return nowNs.get() != null;
+                });
+                long endNs = nowNs.get() + TimeUnit.SECONDS.toNanos(1); // twice as long as it waits without requests
+                while (nowNs.get() < endNs) {
+                    long askedNs = System.nanoTime();
+                    assertTrue(isRedirect(client.call("GET", "key")));
+                    nowNs.set(Math.min(askedNs, endNs));
+                    assertTrue(client.isSilentFor(100));
+                }
+            } finally {
+                nowNs.set(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+            }
+            stopped.orTimeout(60, TimeUnit.SECONDS).join();
+        }
+    }
+
+    private static boolean isRedirect(Object reply) {
+        return reply instanceof WireClient.Err error && error.text().startsWith("MOVED ");
+    }
+
     private static void assertRedirectedAfterTheHandover(WireClient client, String mode, AtomicLong nowNs) {
         await().atMost(Duration.ofSeconds(60))
                 .pollInterval(Duration.ofMillis(10))
@@ -70,8 +108,7 @@ class LastRepliesTest {
         for (int i = 0; i < 5; i++) {
             nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(99));
             assertTrue(client.isSilentFor(100)); // gives a node that does not wait the time to close
-            assertTrue(client.call("GET", "key") instanceof WireClient.Err error
-                    && error.text().startsWith("MOVED "));
+            assertTrue(isRedirect(client.call("GET", "key")));
         }
     }
 

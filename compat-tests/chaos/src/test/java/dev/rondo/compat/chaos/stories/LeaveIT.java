@@ -13,6 +13,7 @@ import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
@@ -33,6 +34,25 @@ class LeaveIT {
             alone.terminate();
             assertEquals(0, plain.awaitExit(AT_ONCE));
             assertEquals(0, alone.awaitExit(AT_ONCE));
+        }
+    }
+
+    @Test
+    void eachSignalStopsAServerWithItsOwnOptions() {
+        List<String> commandLine = new ArrayList<>(List.of("env", "--default-signal=INT")); // background jobs ignore it
+        commandLine.addAll(RondoNodes.commandLine());
+        try (ServerProcess server =
+                RondoNodes.plainOf(commandLine, "--shutdown-on-sigint", "save", "--shutdown-on-sigterm", "nosave")) {
+            server.ask("SET", "key", "saved");
+            server.signal("INT");
+            assertEquals(0, server.awaitExit(AT_ONCE));
+
+            server.restart();
+            assertEquals(Reply.status("OK"), server.ask("CONFIG", "SET", "save", "3600 1"));
+            assertEquals("saved", server.ask("SET", "key", "not saved", "GET").asText());
+            assertEquals(0, server.stop());
+
+            assertEquals("saved", server.restart().ask("GET", "key").asText());
         }
     }
 
@@ -98,6 +118,11 @@ class LeaveIT {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(30))
                     .until(() -> leaver.ask("INFO", "cluster").asText().contains("cluster_slots_primary:0\r"));
+            // The slot table names the new primary only after the handover.
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(30))
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> cluster.primaryOf("key") != leaver);
             assertEquals("value", cluster.primaryOf("key").ask("GET", "key").asText());
             try (RespConnection impatient = leaver.connect()) {
                 impatient.queue(List.of("SHUTDOWN", "NOW"));
@@ -151,32 +176,17 @@ class LeaveIT {
         }
     }
 
-    /** Clients take a closed connection for a failure, and wait before they try again. */
     @Test
-    void aNodeThatHasHandedOverRedirectsClientsUntilTheyHaveLearntTheWay() {
+    void aStoppingNodeAnnouncesWhereItsSlotsGo() {
         try (RondoCluster cluster = RondoCluster.start(3)) {
             ServerProcess leaver = cluster.primaryOf("key");
-            RespConnection client = leaver.connect();
-            RespConnection listener = leaver.connect();
-            client.command("SET", "key", "value");
-            listener.command("HELLO", "3");
-            assertEquals(Reply.status("OK"), listener.command("CLIENT", "MAINT_NOTIFICATIONS", "ON"));
-            leaver.terminate();
-            Awaitility.await()
-                    .atMost(Duration.ofSeconds(30))
-                    .pollInterval(Duration.ofMillis(20))
-                    .until(() -> {
-                        assertTrue(client.command("GET", "key").asText().matches("value|MOVED .*"));
-                        return leaver.output().contains("Everything is handed over");
-                    });
-            for (int i = 0; i < 10; i++) { // a quarter of what it goes on for at most
-                assertTrue(client.command("GET", "key").asText().startsWith("MOVED "));
-                LockSupport.parkNanos(75_000_000L);
+            try (RespConnection listener = leaver.connect()) {
+                listener.command("HELLO", "3");
+                assertEquals(Reply.status("OK"), listener.command("CLIENT", "MAINT_NOTIFICATIONS", "ON"));
+                assertEquals(0, leaver.stop());
+                cluster.awaitServed();
+                assertMovesAreAnnounced(listener, leaver, cluster.primaryOf("key"));
             }
-            assertEquals(0, leaver.awaitExit(AT_ONCE)); // without any more requests
-            assertMovesAreAnnounced(listener, leaver, cluster.primaryOf("key"));
-            client.close();
-            listener.close();
         }
     }
 

@@ -1,0 +1,50 @@
+package dev.rondo.server.config;
+
+import java.util.List;
+
+/** The value of shutdown-on-sigint and shutdown-on-sigterm: options of SHUTDOWN. Immutable. */
+public record SignalOptions(List<String> words) {
+    /** The node stops as after a plain SHUTDOWN. */
+    static final SignalOptions DEFAULT = new SignalOptions(List.of());
+
+    private static final List<String> OPTIONS = List.of("save", "nosave", "now", "force");
+    private static final ValueParser<String> WORDS = ValueParsers.choices("default", "save", "nosave", "now", "force");
+
+    static final ValueParser<SignalOptions> PARSER = new ValueParser<>() {
+        /** Valkey's "failover" and "safe" ask that no slot is left behind. A node hands over its slots anyway. */
+        @Override
+        public SignalOptions parse(String text, SignalOptions present) throws ConfigException {
+            String ofRedis = text.replaceAll("(?i)\\b(failover|safe)\\b", "default");
+            List<String> given = List.of(WORDS.parse(ofRedis, "").split(" "));
+            SignalOptions options =
+                    new SignalOptions(OPTIONS.stream().filter(given::contains).toList());
+            if (options.saves() && options.skipsSaving()) {
+                throw new ConfigException("shutdown options SAVE and NOSAVE can't be used simultaneously");
+            }
+            return options;
+        }
+
+        @Override
+        public String format(SignalOptions value) {
+            return value.words.isEmpty() ? "default" : String.join(" ", value.words);
+        }
+
+        @Override
+        public boolean takesSeveralWords() {
+            return true;
+        }
+    };
+
+    /** Whether a single server saves a snapshot even without save points. */
+    public boolean saves() {
+        return words.contains("save");
+    }
+
+    public boolean skipsSaving() {
+        return words.contains("nosave");
+    }
+
+    public boolean skipsHandover() {
+        return words.contains("now");
+    }
+}

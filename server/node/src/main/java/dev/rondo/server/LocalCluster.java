@@ -230,7 +230,9 @@ public final class LocalCluster implements AutoCloseable {
                 return "Port " + node.port() + ": Not all nodes are in sync yet.";
             }
             SlotTable table = node.table();
-            if (group == null && table != null && !primaries(table).equals(ports)) {
+            if (group == null
+                    && table != null
+                    && (table.hasMoves() || !primaries(table).equals(ports))) {
                 return "Port " + node.port() + ": The slots are not spread over the running nodes yet.";
             }
         }

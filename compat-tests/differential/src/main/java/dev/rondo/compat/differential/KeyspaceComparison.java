@@ -154,7 +154,7 @@ final class KeyspaceComparison {
             aspects.add(new Aspect(List.of("TYPE", key), ReplyRule.EXACT));
             aspects.add(new Aspect(List.of("OBJECT", "ENCODING", key), encodingRule(type, key)));
             aspects.add(readerOf(type, key, origin != Origin.COMMANDS));
-            aspects.add(new Aspect(List.of("PTTL", key), CLOSE_IN_TIME));
+            aspects.add(new Aspect(List.of("PEXPIRETIME", key), CLOSE_IN_TIME));
             if (type.equals("array")) {
                 aspects.add(new Aspect(List.of("ARNEXT", key), ReplyRule.EXACT));
             } else if (type.equals("hash") && kind != Model.OLDER_REDIS) {
@@ -176,9 +176,10 @@ final class KeyspaceComparison {
 
     private Aspect expiriesOfFields(String key) {
         List<String> fields = model.inspect("HKEYS", key).asTexts();
-        List<String> question = new ArrayList<>(List.of("HPTTL", key, "FIELDS", Integer.toString(fields.size())));
+        List<String> question =
+                new ArrayList<>(List.of("HPEXPIRETIME", key, "FIELDS", Integer.toString(fields.size())));
         question.addAll(fields);
-        return new Aspect(question, NewerKeyFamilies.CLOSE_MILLIS);
+        return new Aspect(question, Redis8AndValkeyFamilies.CLOSE_MILLIS);
     }
 
     private static List<String> typesOf(List<String> keys, Side side) {
@@ -276,7 +277,7 @@ final class KeyspaceComparison {
     private boolean hasExpiringFields(String key) {
         return model.inspect("TYPE", key).asText().equals("hash")
                 && model.inspect(List.of(expiriesOfFields(key).question())).get(0).asList().stream()
-                        .anyMatch(ttl -> ttl.asLong() >= 0);
+                        .anyMatch(time -> time.asLong() >= 0);
     }
 
     private Optional<Mismatch> firstDump(int steps, List<String> keys) {

@@ -87,7 +87,7 @@ class DifferentialTesterIT {
                         : server.command(command.toArray(String[]::new)),
                 family);
 
-        assertTrue(found.contains("PTTL"), found);
+        assertTrue(found.contains("PEXPIRETIME"), found);
         assertTrue(found.contains("candidate: :-1"), found);
     }
 

@@ -49,11 +49,13 @@ class ReferenceDataIT {
         ZREMRANGEBYRANK _z1 0 0; ZREMRANGEBYSCORE _z1 2 2; ZREMRANGEBYLEX _z4 - +
         """;
 
+    /** The ids are far in the future, because each server removes expired messages of producers at its own time. */
     private static final String RARE_WRITES_OF_REDIS =
             """
-        DEL _t; XADD _t 1-1 f v; XADD _t 2-1 f v; XADD _t 3-1 f v; XGROUP CREATE _t g 0; XCFGSET _t IDMP-MAXSIZE 9
-        XIDMPRECORD _t p i 1-1; XREADGROUP GROUP g c STREAMS _t >; XNACK _t g FAIL IDS 1 1-1
-        XACKDEL _t g IDS 1 2-1; XDELEX _t DELREF IDS 1 3-1; XADD _t IDMP p j * f v
+        DEL _t; XADD _t 9000000000000-1 f v; XADD _t 9000000000000-2 f v; XADD _t 9000000000000-3 f v
+        XGROUP CREATE _t g 0; XCFGSET _t IDMP-MAXSIZE 9; XIDMPRECORD _t p i 9000000000000-1
+        XREADGROUP GROUP g c STREAMS _t >; XNACK _t g FAIL IDS 1 9000000000000-1; XACKDEL _t g IDS 1 9000000000000-2
+        XDELEX _t DELREF IDS 1 9000000000000-3; XADD _t IDMP p j * f v
         """;
 
     private final List<ServerProcess> servers = new ArrayList<>();

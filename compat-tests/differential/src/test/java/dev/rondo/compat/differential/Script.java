@@ -1,5 +1,7 @@
 package dev.rondo.compat.differential;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.UncheckedIOException;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * gave.
  */
 final class Script {
-    private static final int PATIENCE_MS = 2000;
+    private static final int PATIENCE_MS = 20_000;
     private static final int SILENCE_MS = 20;
     private static final Pattern BLOCKS = Pattern.compile("~> (B[LRZ]|XREAD)");
 
@@ -51,6 +54,9 @@ final class Script {
                 }
                 transcript.add(heard(line, clients, observer, expected == null ? List.of() : expected.get(i)));
             }
+            // The next script must not meet these subscribers and waiting clients.
+            clients.values().forEach(RespConnection::close);
+            ids.values().forEach(id -> await(() -> describe(observer, id).isBlank()));
             return transcript;
         } finally {
             clients.values().forEach(RespConnection::close);
@@ -63,15 +69,24 @@ final class Script {
 
     /** Without this wait, the next line of another client could overtake the blocking command. */
     private static void awaitBlockedOrAnswered(RespConnection client, String id, RespConnection observer) {
+        await(() -> isBlocked(observer, id) || client.hasMore(1));
+    }
+
+    private static void await(Callable<Boolean> condition) {
         Awaitility.await()
+                .atMost(Duration.ofMillis(PATIENCE_MS))
                 .pollInSameThread()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(1))
-                .until(() -> isBlocked(observer, id) || client.hasMore(1));
+                .until(condition);
     }
 
     static boolean isBlocked(RespConnection observer, String id) {
-        return observer.command("CLIENT", "LIST", "ID", id).asText().contains(" flags=b ");
+        return describe(observer, id).contains(" flags=b ");
+    }
+
+    private static String describe(RespConnection observer, String id) {
+        return observer.command("CLIENT", "LIST", "ID", id).asText();
     }
 
     private static String speakerOf(String line) {
@@ -87,8 +102,11 @@ final class Script {
         List<String> all = new ArrayList<>(List.of(line));
         String speaker = speakerOf(line);
         int fromSpeaker = Math.max(line.contains("~>") ? 0 : 1, expectedCounts.getOrDefault(speaker, 0));
-        repliesOf(clients.get(speaker), fromSpeaker, SILENCE_MS).forEach(reply -> all.add(speaker + ": " + reply));
-        observer.command("PING"); // Redis answers only after it has written to the other clients
+        RespConnection speaking = clients.get(speaker);
+        assertTrue(fromSpeaker == 0 || speaking.hasMore(PATIENCE_MS), () -> "no reply to " + line);
+        observer.command("PING"); // Redis answers only after it has written all that the line has caused
+        boolean isModel = expected.isEmpty();
+        repliesOf(speaking, fromSpeaker, isModel ? 1 : SILENCE_MS).forEach(reply -> all.add(speaker + ": " + reply));
         clients.forEach((name, client) -> {
             if (!name.equals(speaker)) {
                 repliesOf(client, expectedCounts.getOrDefault(name, 0), 1)

@@ -50,7 +50,7 @@ let isOver = false;
 const producer = (async () => {
     while (!isOver) {
         await add();
-        await sleep(5);
+        await sleep(20); // leaves the processors to the worker and the nodes
     }
 })();
 await jobsGoOn();

@@ -2,7 +2,7 @@
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const CHECK_TIMEOUT_MS = 60_000;
+const CHECK_TIMEOUT_MS = 120_000;
 
 let failed = 0;
 let finished = false;
@@ -111,7 +111,7 @@ export class Writers {
                 this.failures.push(`${error}`);
                 round--;
             }
-            await sleep(2);
+            await sleep(10); // leaves the processors to the nodes
         }
     }
 

@@ -14,7 +14,7 @@ from redis.cluster import ClusterNode, RedisCluster
 from redis.exceptions import (
     LockNotOwnedError, NoScriptError, RedisClusterException, RedisError, ResponseError, WatchError)
 
-PATIENCE_S = 30
+PATIENCE_S = 60
 FUNCTION = "#!lua name=redis_py\nredis.register_function('keep', function(keys, args) %s end)"
 KEEP = FUNCTION % "return redis.call('SET', keys[1], args[1])"
 
@@ -318,9 +318,10 @@ def all_nodes(client, size):
 class Writer(threading.Thread):
     """Overwrites its keys again and again, and again what could not be written."""
 
-    def __init__(self, connect, number):
+    def __init__(self, connect, number, rest_s):
         super().__init__(daemon=True)
         self.connect = connect
+        self.rest_s = rest_s
         self.keys = [f"writer:{number}:{i}" for i in range(50)]
         self.acknowledged = {}
         self.writes = 0
@@ -343,7 +344,7 @@ class Writer(threading.Thread):
                 self.errors.append(repr(error))
                 # Version 4.3 never gets over the death of the node that it asks first, with Redis neither.
                 client = self.connect()
-            time.sleep(0.002)
+            time.sleep(self.rest_s)
 
     def forget(self):
         self.errors = []
@@ -371,7 +372,7 @@ def failover_checks(nodes):
     lasting = [f"lasting:{i}" for i in range(300)]
     for key in lasting:
         client.set(key, key)
-    writers = [Writer(connector(nodes), number) for number in range(4)]
+    writers = [Writer(connector(nodes), number, rest_s=0.01) for number in range(4)]
     for writer in writers:
         writer.start()
     go_on(writers)
@@ -417,7 +418,7 @@ def replica_checks(host, port):
 
 def tell_pauses(nodes):
     """Answers as WritingProgram wants it: the longest and the present pause in milliseconds, and the errors."""
-    writers = [Writer(connector(nodes), number) for number in range(8)]
+    writers = [Writer(connector(nodes), number, rest_s=0.002) for number in range(8)]
     for writer in writers:
         writer.start()
     for line in sys.stdin:

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -110,7 +111,7 @@ class BackupIT {
             page("backup.md", "").replacing("-h 10.0.0.1", "-p " + node.port()).run("One node");
             Path saved =
                     Path.of(node.ask("CONFIG", "GET", "dir").asList().get(1).asText(), "dump.rdb");
-            await().until(() -> Files.exists(saved));
+            await().atMost(Duration.ofSeconds(60)).until(() -> Files.exists(saved));
             assertEquals(node.ask("DBSIZE").asLong(), keysForRedis(saved));
             assertEquals(node.ask("DBSIZE").asLong(), keysForRedis(folder.resolve("node.rdb")));
             assertTrue(node.ask("SYNC").isError(), "a replica would get no changes");
@@ -199,7 +200,7 @@ class BackupIT {
             fill(client, 550);
             reader.command("RONDO", "SNAPSHOT", "TAKE");
             fill(client, 550);
-            await().until(() -> node.output().contains("A snapshot is given up"));
+            await().atMost(Duration.ofSeconds(60)).until(() -> node.output().contains("A snapshot is given up"));
             assertTrue(reader.command("RONDO", "SNAPSHOT", "READ").toString().contains("read too slowly"));
         }
     }

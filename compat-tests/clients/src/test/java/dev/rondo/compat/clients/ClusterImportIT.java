@@ -52,7 +52,7 @@ class ClusterImportIT {
     @Test
     void allPrimariesAreFollowedWhileSlotsMoveBetweenThem() throws InterruptedException {
         try (RedisCluster source = RedisCluster.start(0);
-                RondoCluster target = RondoCluster.start(2);
+                RondoCluster target = RondoCluster.shared();
                 RedisClusterClient client = RedisClusterClient.builder()
                         .nodes(Set.of(new HostAndPort("127.0.0.1", source.port())))
                         .build()) {

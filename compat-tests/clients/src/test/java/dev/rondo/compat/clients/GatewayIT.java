@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
@@ -32,7 +35,9 @@ import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
 
 /** Clients that know nothing of clusters, on the gateways of three nodes. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class GatewayIT {
+    private static final int TIMEOUT_MS = 30_000;
     private static final int KEYS = 300;
     private static final Pattern SERVES = Pattern.compile("cluster_slots_primary:[1-9]");
     private static RondoCluster cluster;
@@ -53,7 +58,7 @@ class GatewayIT {
 
     @Test
     void plainJedisUsesTheWholeCluster() {
-        try (Jedis jedis = new Jedis("127.0.0.1", port())) {
+        try (Jedis jedis = new Jedis("127.0.0.1", port(), TIMEOUT_MS)) {
             Pipeline pipeline = jedis.pipelined();
             List<Response<String>> values = new ArrayList<>();
             Set<String> keys = new HashSet<>();
@@ -93,8 +98,8 @@ class GatewayIT {
     @Test
     void aClientThatWaitsGetsElementsFromAnyNode() {
         for (String key : List.of("list1", "list2", "list3", "list4")) {
-            try (Jedis waiting = new Jedis("127.0.0.1", port());
-                    Jedis pushing = new Jedis("127.0.0.1", port())) {
+            try (Jedis waiting = new Jedis("127.0.0.1", port(), TIMEOUT_MS);
+                    Jedis pushing = new Jedis("127.0.0.1", port(), TIMEOUT_MS)) {
                 CompletableFuture<List<String>> popped = CompletableFuture.supplyAsync(() -> waiting.blpop(10, key));
                 pushing.rpush(key, "x");
                 assertEquals(List.of(key, "x"), popped.join());
@@ -105,7 +110,7 @@ class GatewayIT {
     @Test
     void aSubscriberHearsTheKeyspaceEventsOfAllNodes() {
         try (RespConnection listener = RespConnection.to(port());
-                Jedis jedis = new Jedis("127.0.0.1", port())) {
+                Jedis jedis = new Jedis("127.0.0.1", port(), TIMEOUT_MS)) {
             listener.command("PSUBSCRIBE", "__keyevent@0__:*", "news");
             assertEquals(2, listener.read().asList().get(2).asLong());
             for (String key : List.of("event1", "event2", "event3", "event4")) {
@@ -119,6 +124,7 @@ class GatewayIT {
 
     /** The connection ends if a write was under way when its node died. Nothing else may fail. */
     @Test
+    @Order(Integer.MAX_VALUE) // slots still move after it
     void clientsGoOnWhileANodeDiesAndAnotherJoins() {
         AtomicBoolean isOver = new AtomicBoolean();
         CompletableFuture<Integer> writer = CompletableFuture.supplyAsync(() -> write(isOver));

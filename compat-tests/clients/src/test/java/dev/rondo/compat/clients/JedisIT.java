@@ -44,6 +44,8 @@ import redis.clients.jedis.util.JedisClusterCRC16;
 
 /** Jedis as applications use it: its cluster clients on three nodes, its plain clients on a plain server. */
 class JedisIT {
+    private static final int TIMEOUT_MS = 30_000;
+
     private static RondoCluster cluster;
     private static ServerProcess plain;
 
@@ -322,7 +324,7 @@ class JedisIT {
     }
 
     private static Jedis jedis() {
-        return new Jedis("127.0.0.1", plain.port());
+        return new Jedis("127.0.0.1", plain.port(), TIMEOUT_MS);
     }
 
     private static Set<HostAndPort> seeds() {

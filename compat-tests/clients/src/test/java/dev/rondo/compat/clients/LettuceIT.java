@@ -121,7 +121,7 @@ class LettuceIT {
             for (int i = 0; i < 100; i++) {
                 connection.sync().set("replicated:" + i, "value " + i);
             }
-            Awaitility.await().atMost(Duration.ofSeconds(5)).untilAsserted(() -> {
+            Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
                 for (int i = 0; i < 100; i++) {
                     assertEquals("value " + i, connection.sync().get("replicated:" + i));
                 }

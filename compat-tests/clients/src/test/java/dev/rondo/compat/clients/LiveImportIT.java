@@ -202,7 +202,7 @@ class LiveImportIT {
     void withoutFollowItEndsWhenEverythingIsCopied() {
         try (ServerProcess redis = RedisServers.plain("--repl-diskless-sync", "no");
                 RespConnection source = redis.connect();
-                RondoCluster cluster = RondoCluster.start(2)) {
+                RondoCluster cluster = RondoCluster.shared()) {
             source.command("SET", "a", "1");
             source.command("SET", "b", "2");
             List<String> said = JavaProgram.run(

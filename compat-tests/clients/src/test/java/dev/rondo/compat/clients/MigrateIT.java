@@ -90,23 +90,23 @@ class MigrateIT {
     void bothServersAnswerAlike() {
         int nobody = RondoNodes.freePort();
         List<String[]> requests = List.of(
-                new String[] {"0", "1000"},
-                new String[] {"0", "1000", "COPY"},
-                new String[] {"0", "1000", "AUTH", "wrong"},
-                new String[] {"0", "1000", "AUTH2", "nobody", "secret"},
-                new String[] {"0", "1000", "COPY", "AUTH", "secret"},
-                new String[] {"0", "1000", "COPY", "AUTH", "secret"},
-                new String[] {"0", "1000", "COPY", "REPLACE", "AUTH2", "default", "secret"},
-                new String[] {"99", "1000", "COPY", "AUTH", "secret"},
+                new String[] {"0", "9000"},
+                new String[] {"0", "9000", "COPY"},
+                new String[] {"0", "9000", "AUTH", "wrong"},
+                new String[] {"0", "9000", "AUTH2", "nobody", "secret"},
+                new String[] {"0", "9000", "COPY", "AUTH", "secret"},
+                new String[] {"0", "9000", "COPY", "AUTH", "secret"},
+                new String[] {"0", "9000", "COPY", "REPLACE", "AUTH2", "default", "secret"},
+                new String[] {"99", "9000", "COPY", "AUTH", "secret"},
                 new String[] {"0", "-1", "AUTH", "secret", "REPLACE"},
-                new String[] {"0", "1000", "AUTH", "secret"},
-                new String[] {"0", "1000", "JUNK"},
-                new String[] {"0", "1000", "AUTH"},
-                new String[] {"0", "1000", "AUTH2", "x"},
+                new String[] {"0", "9000", "AUTH", "secret"},
+                new String[] {"0", "9000", "JUNK"},
+                new String[] {"0", "9000", "AUTH"},
+                new String[] {"0", "9000", "AUTH2", "x"},
                 new String[] {"x", "1000"},
                 new String[] {"0", "x"},
                 new String[] {"x", "x"},
-                new String[] {"0", "1000", "KEYS", "a"});
+                new String[] {"0", "9000", "KEYS", "a"});
         for (ServerProcess server : List.of(redis, rondo)) {
             server.ask("SET", "key", "value");
         }

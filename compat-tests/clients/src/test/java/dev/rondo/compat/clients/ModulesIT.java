@@ -44,7 +44,10 @@ class ModulesIT {
     @ParameterizedTest
     @EnumSource(names = {"RESP2", "RESP3"})
     void jedisMakesItsCalls(RedisProtocol protocol) {
-        var config = DefaultJedisClientConfig.builder().protocol(protocol).build();
+        var config = DefaultJedisClientConfig.builder()
+                .protocol(protocol)
+                .timeoutMillis(30_000)
+                .build();
         try (UnifiedJedis single = RedisClient.builder()
                         .hostAndPort(HOST, plain.port())
                         .clientConfig(config)

@@ -12,7 +12,7 @@ import org.awaitility.Awaitility;
 /** What a client does round after round, on a thread of its own. The first round that fails ends it. */
 final class Routine implements AutoCloseable {
     /** Leaves the processors to the nodes. */
-    private static final int PAUSE_MS = 10;
+    private static final int PAUSE_MS = 40;
 
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
     private final AtomicInteger rounds = new AtomicInteger();

@@ -192,6 +192,7 @@ class SpringDataIT {
         RedisMessageListenerContainer container = new RedisMessageListenerContainer();
         container.setConnectionFactory(redis.getConnectionFactory());
         container.addMessageListener((message, pattern) -> heard.add(message.toString()), ChannelTopic.of("news"));
+        container.setMaxSubscriptionRegistrationWaitingTime(30_000);
         container.afterPropertiesSet();
         container.start();
         try {

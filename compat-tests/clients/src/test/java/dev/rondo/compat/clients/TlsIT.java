@@ -59,7 +59,8 @@ class TlsIT {
                                     .ask("CLUSTER", "INFO")
                                     .asText()
                                     .contains("cluster_state:ok\r\ncluster_slots_assigned:16384")
-                            && node.ask("CLUSTER", "INFO").asText().contains("cluster_size:2"));
+                            && node.ask("CLUSTER", "INFO").asText().contains("cluster_size:2")
+                            && node.ask("INFO", "cluster").asText().contains("cluster_slots_primary:8192"));
         }
     }
 

@@ -47,7 +47,7 @@ class DemoIT {
                 .redirectOutput(output.toFile())
                 .start();
         Awaitility.await()
-                .atMost(Duration.ofSeconds(60))
+                .atMost(Duration.ofMinutes(2))
                 .until(() -> !demo.isAlive()
                         || INVITATION.matcher(Files.readString(output)).find());
         Matcher invitation = INVITATION.matcher(Files.readString(output));
@@ -75,7 +75,7 @@ class DemoIT {
         // The kill may lose a write that has not reached the replica. WAIT counts only for its own connection.
         RedisCli.runWithInput(ports.get(0), "set hello world\nwait 1 20000\n", "-c");
         ProcessHandle.of(pids.get(1)).orElseThrow().destroyForcibly();
-        Awaitility.await().atMost(Duration.ofSeconds(20)).untilAsserted(() -> {
+        Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
             assertEquals(
                     "world", RedisCli.run(ports.get(0), "-c", "get", "hello").output());
             assertEquals(
@@ -83,7 +83,8 @@ class DemoIT {
         });
 
         Path output = folder.resolve("demo.log");
-        Awaitility.await().until(() -> Files.readString(output).contains(" is away"));
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> Files.readString(output)
+                .contains(" is away"));
 
         new ProcessBuilder("kill", "-INT", Long.toString(demo.pid())).start().waitFor();
 

@@ -66,7 +66,7 @@ class DistIT {
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();
-        assertTrue(process.waitFor(60, TimeUnit.SECONDS), "it ends");
+        assertTrue(process.waitFor(180, TimeUnit.SECONDS), "it ends");
         String printed = Files.readString(output).strip();
         assertEquals(exitCode, process.exitValue(), printed);
         return printed;

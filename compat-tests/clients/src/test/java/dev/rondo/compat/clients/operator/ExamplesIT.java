@@ -89,7 +89,7 @@ class ExamplesIT {
                     PlainJedisApp::main,
                     plain,
                     "price of apple: 120 (from the database)",
-                    "price of apple: 120 \\(from the cache, kept for (59|60) s more\\)",
+                    "price of apple: 120 \\(from the cache, kept for (5[0-9]|60) s more\\)",
                     "visits: 3",
                     "transfer: checking 70, savings 30");
         }

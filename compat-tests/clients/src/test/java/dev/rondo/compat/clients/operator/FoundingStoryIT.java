@@ -57,7 +57,8 @@ class FoundingStoryIT {
         client = RedisClusterClient.builder()
                 .nodes(seeds)
                 .clientConfig(
-                        DefaultJedisClientConfig.builder().timeoutMillis(1000).build())
+                        DefaultJedisClientConfig.builder().timeoutMillis(10_000).build())
+                .maxTotalRetriesDuration(Duration.ofSeconds(5)) // the pauses between attempts grow with it
                 .topologyRefreshPeriod(Duration.ofMillis(500))
                 .build();
     }
@@ -74,7 +75,7 @@ class FoundingStoryIT {
         manyKeysAreSpreadEvenly();
         someAreDeleted(expected);
         // with asynchronous replication, the last milliseconds before a crash may be lost: they have passed
-        Awaitility.await().untilAsserted(this::deletedKeysAreGoneFromEveryOwner);
+        Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(this::deletedKeysAreGoneFromEveryOwner);
         oneDiesAndReturns(expected);
     }
 

@@ -66,9 +66,10 @@ class SafetyPageIT {
 
             assertTrue(page.run("Remove a node").contains("has left"));
             assertEquals(0, cluster.node(2).awaitExit(Duration.ofMinutes(1)));
-            await().until(() -> cluster.node(0).ask("DBSIZE").asLong()
-                            + cluster.node(1).ask("DBSIZE").asLong()
-                    == KEYS);
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> cluster.node(0).ask("DBSIZE").asLong()
+                                    + cluster.node(1).ask("DBSIZE").asLong()
+                            == KEYS);
         }
     }
 

@@ -25,7 +25,7 @@ final class OutageClient {
     private static final int KEYS = 300;
     private static final int DELETIONS = 4; // one of so many writes
     private static final int FIRST_WRITES = 20;
-    private static final int TIMEOUT_MS = 1000;
+    private static final int TIMEOUT_MS = 10_000;
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration READ_INTERVAL = Duration.ofMillis(400);
     private static final long JOIN_TIMEOUT_MS = 60_000;

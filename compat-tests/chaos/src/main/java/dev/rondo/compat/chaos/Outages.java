@@ -4,6 +4,7 @@ import dev.rondo.compat.chaos.fault.LoopDisk;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -241,6 +243,8 @@ final class Outages implements Callable<Integer> {
                 for (Path file : files.skip(1).toList()) {
                     Files.copy(file, to.resolve(from.relativize(file)));
                 }
+            } catch (UncheckedIOException e) {
+                throw Objects.requireNonNull(e.getCause()); // the walk too can meet a file that is gone
             }
         }
     }

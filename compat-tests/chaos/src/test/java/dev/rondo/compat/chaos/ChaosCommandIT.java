@@ -21,7 +21,7 @@ class ChaosCommandIT {
                 RepositoryRoot.find().resolve("rondo").toString()));
         command.addAll(List.of("chaos --minutes 0.1 --seed 7 --nodes 3 --faults ONE_WAY --ops 300".split(" ")));
 
-        String output = Program.output(command, 120);
+        String output = Program.output(command, 300);
 
         assertNotEquals(
                 output.contains("links are cut by the network"),

@@ -1,5 +1,6 @@
 package dev.rondo.compat.chaos;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -26,6 +27,8 @@ class ReplicaCheckIT {
             for (int i = 0; i < WRITES; i++) {
                 connection.read();
             }
+            // Closing waits only briefly for a replica that is behind.
+            assertEquals(1, connection.command("WAIT", "1", "20000").asLong());
         }
 
         String message = assertThrows(AssertionError.class, cluster::close).getMessage();

@@ -52,7 +52,7 @@ class BrokenLinksIT {
 
         heal();
         everyOwnerHolds("majority", "key1");
-        assertEquals("alone", cluster.primaryOf(held).ask("GET", held).asText(), "written last");
+        everyOwnerHolds("alone", held); // written last
     }
 
     @Test
@@ -123,9 +123,11 @@ class BrokenLinksIT {
         heal();
         everyOwnerAgrees("before");
         everyOwnerHolds("during", tag);
-        for (ServerProcess owner : cluster.ownersOf(tag)) {
-            assertEquals(List.of(), writer.missingOn(owner), () -> "missing on " + owner);
-        }
+        Awaitility.await().atMost(AGREED).pollDelay(Duration.ZERO).untilAsserted(() -> {
+            for (ServerProcess owner : cluster.ownersOf(tag)) {
+                assertEquals(List.of(), writer.missingOn(owner), () -> "missing on " + owner);
+            }
+        });
     }
 
     @Test

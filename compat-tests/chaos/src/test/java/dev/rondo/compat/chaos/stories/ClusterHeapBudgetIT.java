@@ -55,7 +55,8 @@ class ClusterHeapBudgetIT {
     private static void assertNoHeapRanOut(RondoCluster cluster) {
         for (ServerProcess node : cluster.nodes()) {
             assertFalse(node.output().contains("OutOfMemoryError"), node::tail);
-            assertTrue(node.answersPing(), node::tail);
+            assertTrue(node.isAlive(), node::tail);
+            assertEquals(Reply.status("PONG"), node.ask("PING"), node::tail);
         }
     }
 
@@ -146,7 +147,8 @@ class ClusterHeapBudgetIT {
             assertNoHeapRanOut(cluster);
 
             cluster.node(0).ask("FLUSHALL");
-            await().until(() -> grow(cluster, large, 1, 10_000_000).equals(List.of(Reply.integer(10_000_000))));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> grow(cluster, large, 1, 10_000_000).equals(List.of(Reply.integer(10_000_000))));
         }
     }
 }

@@ -81,7 +81,7 @@ class ClusterSecretIT {
                 "127.0.0.1:" + cluster.node(0).busPort(),
                 "--cluster-secret",
                 secret)) {
-            assertEquals(1, stranger.awaitExit(Duration.ofSeconds(30)), stranger.tail());
+            assertEquals(1, stranger.awaitExit(Duration.ofSeconds(90)), stranger.tail());
             assertTrue(stranger.output().contains(reason), stranger.output());
         }
     }

@@ -98,6 +98,7 @@ class CrossSlotIT {
             try (RespConnection client = node.connect()) {
                 client.command("READONLY");
                 Awaitility.await()
+                        .atMost(Duration.ofSeconds(60))
                         .pollDelay(Duration.ZERO)
                         .untilAsserted(() -> assertEquals(
                                 values,

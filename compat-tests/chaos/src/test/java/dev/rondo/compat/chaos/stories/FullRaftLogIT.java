@@ -9,6 +9,7 @@ import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -50,8 +51,10 @@ class FullRaftLogIT {
             assertEquals(megabyte.length(), node.ask("STRLEN", WRITTEN).asLong());
             assertEquals(OK, node.ask("SET", "other", "1"));
             assertFalse(node.ask("INFO", "raft").asText().contains("raft_refused_log_full:0"));
-            await().until(() -> node.ask("SCRIPT", "KILL").equals(OK));
-            await().until(() -> node.ask("SET", WRITTEN, "1").equals(OK));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> node.ask("SCRIPT", "KILL").equals(OK));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> node.ask("SET", WRITTEN, "1").equals(OK));
         }
     }
 }

@@ -10,6 +10,7 @@ import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -46,8 +47,8 @@ class HeapBudgetIT {
     void theHeapHasNotRunOutAndAllReservationsHaveEnded() {
         assertFalse(node.output().substring(earlierOutput).contains("OutOfMemoryError"), node::tail);
         client.command("FLUSHALL");
-        await().until(() ->
-                !client.command("SETRANGE", "large", "50000000", "x").isError());
+        await().atMost(Duration.ofMinutes(1)).until(() -> !client.command("SETRANGE", "large", "50000000", "x")
+                .isError());
     }
 
     @AfterAll

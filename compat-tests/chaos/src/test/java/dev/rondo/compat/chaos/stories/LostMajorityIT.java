@@ -39,7 +39,7 @@ class LostMajorityIT {
     @Test
     void oneFolderOfThreeBecomesAServingCluster() throws IOException {
         ManualPage page = new ManualPage("operating/lost-majority.md", folder);
-        try (RondoCluster old = RondoCluster.start(3, "--commit-mode", "raft");
+        try (RondoCluster old = RondoCluster.startSmallest("--commit-mode", "raft");
                 KeyClient client = KeyClient.jedis(old.nodes())) {
             ServerProcess survivor = old.node(0);
             assertEquals(Reply.status("OK"), survivor.ask("ACL", "SETUSER", "shop", "on", ">secret"));

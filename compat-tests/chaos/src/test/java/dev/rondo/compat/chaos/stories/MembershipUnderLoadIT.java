@@ -43,6 +43,7 @@ class MembershipUnderLoadIT {
 
     @AfterEach
     void close() {
+        stop = true; // also after a failure
         cluster.close();
     }
 
@@ -207,7 +208,7 @@ class MembershipUnderLoadIT {
         try {
             Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
                 for (Map.Entry<String, Long> each : acknowledged.entrySet()) {
-                    for (ServerProcess owner : owners.get(slotOf(connections, each.getKey()))) {
+                    for (ServerProcess owner : owners.get(RondoCluster.slotOf(each.getKey()))) {
                         Reply value = connections.get(owner).command("GET", each.getKey());
                         assertEquals(each.getValue().toString(), value.asText(), each.getKey() + " on " + owner);
                     }
@@ -216,14 +217,6 @@ class MembershipUnderLoadIT {
         } finally {
             connections.values().forEach(RespConnection::close);
         }
-    }
-
-    private final Map<String, Integer> slots = new ConcurrentHashMap<>();
-
-    private int slotOf(Map<ServerProcess, RespConnection> connections, String key) {
-        RespConnection any = connections.values().iterator().next();
-        return slots.computeIfAbsent(
-                key, k -> (int) any.command("CLUSTER", "KEYSLOT", k).asLong());
     }
 
     private long slotsServedBy(ServerProcess node) {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -170,6 +171,7 @@ class RaftModeIT {
         long deadlineNs = System.nanoTime() + SERVICE_RESUMES.toNanos();
         Reply reply = askAny(command);
         while (reply.isError() && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos()); // the elections need the processor
             reply = askAny(command);
         }
         return reply;

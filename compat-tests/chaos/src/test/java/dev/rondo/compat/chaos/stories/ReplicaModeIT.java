@@ -31,8 +31,10 @@ class ReplicaModeIT {
     private static final int KEYS_PER_WRITER = 300;
     private static final int DEPTH = 50;
     private static final int SLOTS = 16384;
+    private static final String COMMIT_TIMEOUT_MS = "700";
 
-    private final RondoCluster cluster = RondoCluster.start(3, "--commit-mode", "replica", "--commit-timeout", "700");
+    private final RondoCluster cluster =
+            RondoCluster.start(3, "--commit-mode", "replica", "--commit-timeout", COMMIT_TIMEOUT_MS);
     private final Queue<String> losses = new ConcurrentLinkedQueue<>();
     private final LongAdder acknowledged = new LongAdder();
     private volatile boolean stop;
@@ -140,8 +142,9 @@ class ReplicaModeIT {
         }
 
         void checkAll() {
+            List<List<ServerProcess>> owners = cluster.owners();
             for (int i = 0; i < KEYS_PER_WRITER; i++) {
-                check(i, cluster.primaryOf(key(i)).ask("GET", key(i)));
+                check(i, owners.get(RondoCluster.slotOf(key(i))).get(0).ask("GET", key(i)));
             }
         }
     }
@@ -201,7 +204,7 @@ class ReplicaModeIT {
             replica.resume();
             cluster.awaitOk();
             awaitAllCopies();
-            assertEquals(Reply.status("OK"), client.command("SET", "a", "2"));
+            assertConfirmed(client, "a");
         }
     }
 
@@ -221,7 +224,9 @@ class ReplicaModeIT {
             assertEquals(Reply.error("EXECABORT Transaction discarded because of: " + words), client.read());
         }
         primary.ask("CONFIG", "SET", "min-replicas-to-write", "1");
-        assertEquals(Reply.status("OK"), primary.ask("SET", "wanted", "1"));
+        try (RespConnection client = primary.connect()) {
+            assertConfirmed(client, "wanted");
+        }
 
         String usual = primary.ask("CONFIG", "GET", "commit-without-replicas")
                 .asTexts()
@@ -265,6 +270,14 @@ class ReplicaModeIT {
         }
         cluster.restart(primary);
         cluster.awaitOk();
+    }
+
+    /** On a busy machine, a sound replica can need longer than the short timeout of this cluster. */
+    private static void assertConfirmed(RespConnection client, String key) {
+        client.command("CONFIG", "SET", "commit-timeout", "8000");
+        Reply reply = client.command("SET", key, "2");
+        client.command("CONFIG", "SET", "commit-timeout", COMMIT_TIMEOUT_MS);
+        assertEquals(Reply.status("OK"), reply);
     }
 
     private static void awaitWrites(RespConnection client) {

@@ -41,6 +41,8 @@ class RoutingAfterSplitIT {
         }
         awaitMembers(1, List.of(alone));
         awaitMembers(2, pair);
+        awaitServed(aloneHasACopyOf, List.of(alone));
+        awaitServed(numberedKeys(), pair);
     }
 
     @AfterEach
@@ -131,6 +133,14 @@ class RoutingAfterSplitIT {
             keys.add("key" + i);
         }
         return keys;
+    }
+
+    /** A node knows a table a moment before it serves by it. */
+    private static void awaitServed(List<String> keys, List<ServerProcess> side) {
+        for (String key : keys) {
+            Awaitility.await().atMost(NOTICED).pollDelay(Duration.ZERO).until(() -> side.stream()
+                    .anyMatch(node -> !node.ask("GET", key).isError()));
+        }
     }
 
     private static void awaitMembers(int count, List<ServerProcess> nodes) {

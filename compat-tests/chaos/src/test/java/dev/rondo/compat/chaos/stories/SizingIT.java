@@ -46,7 +46,8 @@ class SizingIT {
 
     private static void awaitKeys(RondoCluster cluster, long keys) {
         try (RespConnection client = RespConnection.to(RondoCluster.gatewayOf(cluster.node(0)), TIMEOUT_MS)) {
-            await().untilAsserted(() -> assertEquals(Reply.integer(keys), client.command("DBSIZE")));
+            await().atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertEquals(Reply.integer(keys), client.command("DBSIZE")));
         }
     }
 

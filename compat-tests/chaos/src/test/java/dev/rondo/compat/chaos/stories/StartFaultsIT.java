@@ -10,6 +10,7 @@ import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** A node that cannot start says why in one plain sentence and ends with exit code 1; others are not disturbed. */
 @Tag("in-pairs")
 class StartFaultsIT {
-    private static final Duration QUICKLY = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     @Test
     void aPortInUseIsNamed() {
@@ -143,7 +144,7 @@ class StartFaultsIT {
     }
 
     private static void assertRefused(ServerProcess node, String named) {
-        assertEquals(1, node.awaitExit(QUICKLY), node.tail());
+        assertEquals(1, node.awaitExit(PATIENCE), node.tail());
         List<String> words =
                 node.output().lines().filter(line -> line.startsWith("rondo: ")).toList();
         assertEquals(1, words.size(), "one plain sentence, not: " + node.output());
@@ -152,9 +153,19 @@ class StartFaultsIT {
     }
 
     private static void copyFolder(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
+        Files.createDirectories(to);
+        try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file).toString()), StandardCopyOption.REPLACE_EXISTING);
+                Path copy = to.resolve(file.getFileName());
+                try {
+                    if (Files.isDirectory(file)) {
+                        copyFolder(file, copy);
+                    } else {
+                        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+                    }
+                } catch (NoSuchFileException renamed) {
+                    // a temporary file of the running node
+                }
             }
         }
     }

@@ -124,10 +124,14 @@ class ClusterTest {
         List<FakeServer> servers = cluster.startNodes(3, NEVER_MS);
         eventually(() -> cluster.isSettled(servers, 1));
         FakeServer dead = servers.get(0);
+        Set<Identity> expected = Set.of(Identity.of(dead.node.member));
+        long killedAtNs = System.nanoTime();
         cluster.kill(dead);
         for (FakeServer other : servers.subList(1, 3)) {
             eventually(() -> !other.seen.contains(dead.node.member));
-            assertEquals(Set.of(Identity.of(dead.node.member)), other.suspectsAtLastView);
+            // A suspicion ends by itself after a second, so it can be over before a late view.
+            boolean isLate = System.nanoTime() - killedAtNs >= 1_000_000_000;
+            assertEquals(expected, isLate ? other.everSuspected : other.suspectsAtLastView);
             eventually(() -> other.suspects.isEmpty());
         }
     }

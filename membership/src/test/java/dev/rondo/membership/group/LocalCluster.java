@@ -63,6 +63,7 @@ final class LocalCluster implements AutoCloseable {
 
         volatile List<Member> seen = List.of();
         volatile Set<Identity> suspects = Set.of();
+        final Set<Identity> everSuspected = ConcurrentHashMap.newKeySet();
         /** The suspects at the moment when the last member was gone. */
         volatile Set<Identity> suspectsAtLastView = Set.of();
 
@@ -125,6 +126,7 @@ final class LocalCluster implements AutoCloseable {
 
         @Override
         public void suspected(Set<Identity> members) {
+            everSuspected.addAll(members);
             suspects = members;
         }
 

@@ -142,7 +142,7 @@ class UntrustedPeersTest extends BusFixture {
             intruder.awaitHangup();
         }
         await().during(Duration.ofSeconds(1))
-                .atMost(Duration.ofSeconds(3))
+                .atMost(Duration.ofSeconds(30))
                 .until(() -> one.closed.isEmpty() && two.closed.isEmpty());
         assertEquals(2, one.members.size());
     }

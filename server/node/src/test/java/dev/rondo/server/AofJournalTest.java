@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.config.StartException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -42,6 +43,8 @@ class AofJournalTest {
                 return copy;
             } catch (NoSuchFileException e) {
                 Thread.sleep(10); // the node has replaced a file
+            } catch (UncheckedIOException e) {
+                assertInstanceOf(NoSuchFileException.class, e.getCause()); // the same, during the walk
             }
         }
     }

@@ -11,21 +11,37 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
  * Requests with keys of several slots, as clients of a cluster of one see them. The keys a, b and c have other groups.
  */
 class CrossSlotRequestsTest {
-    private final int replicaPort = PlainNode.freePort();
-    private final PlainNode node = new PlainNode(PlainNode.clusterOfOne(
-            "commit-mode", "raft", "cross-slot-transactions", "yes", "replica-port", Integer.toString(replicaPort)));
+    private static int replicaPort;
+    private static PlainNode node;
+
     private final WireClient client = node.connect();
 
-    @AfterEach
-    void close() {
+    @BeforeAll
+    static void start() {
+        replicaPort = PlainNode.freePort();
+        node = new PlainNode(PlainNode.clusterOfOne(
+                "commit-mode", "raft", "cross-slot-transactions", "yes", "replica-port", "" + replicaPort));
+    }
+
+    @AfterAll
+    static void stop() {
         node.close();
+    }
+
+    @AfterEach
+    void cleanUp() {
+        client.close();
+        assertEquals("OK", GatewayCluster.ask(node, "CONFIG SET busy-reply-threshold 5000"));
+        assertEquals("OK", GatewayCluster.ask(node, "FLUSHALL"));
     }
 
     private static void expectError(String beginning, Object reply) {

@@ -25,7 +25,6 @@ class CutOffNodeTest {
             nodes.awaitWhole(0, 1, 2);
             List<String> tags = List.of(tagOwnedAt(nodes.node(0), 0), tagOwnedAt(nodes.node(0), 1));
             tags.forEach(tag -> assertEquals("OK", nodes.route(1, "SET", tag + "old", "kept")));
-            assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "commit-timeout", "50"));
 
             changeLinks(nodes, "BREAK-LINK");
             nodes.awaitWhole(1, 2);
@@ -33,6 +32,8 @@ class CutOffNodeTest {
             for (String tag : tags) {
                 ELEMENTS.forEach(each -> assertEquals(Long.parseLong(each) + 1, nodes.route(1, "RPUSH", tag, each)));
             }
+            // Before the cut, this setting would reach the other nodes too.
+            assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "commit-timeout", "50"));
             assertRefused(nodes.ask(0, "FLUSHALL"));
             for (String tag : tags) {
                 assertRefused(nodes.ask(0, "RPUSH", tag, "refused"));

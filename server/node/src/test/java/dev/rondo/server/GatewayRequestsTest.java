@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static dev.rondo.server.GatewayCluster.figure;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.command.ScanCursor;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -49,11 +51,24 @@ class GatewayRequestsTest {
     @BeforeAll
     static void start() throws IOException {
         port = PlainNode.freePort();
-        String[] directives = PlainNode.clusterOfOne("gateway-port", Integer.toString(port), "away-timeout", "0");
+        String[] directives = PlainNode.clusterOfOne(
+                "gateway-port", Integer.toString(port), "away-timeout", "0", "rebalance-slots", "16384");
         seed = "127.0.0.1:" + directives[3];
         node = new PlainNode(directives);
         other = new PlainNode(PlainNode.clusterOfOne("join", seed));
         awaitSlots(other);
+        awaitRest();
+        assertEquals("OK", GatewayCluster.ask(node, "CONFIG SET rebalance-slots 1024")); // later moves take steps
+    }
+
+    /** Waits until both nodes have all slots, and none moves. Many tests need a key to stay on its node. */
+    private static void awaitRest() {
+        GatewayCluster.eventually(() -> isAtRest(node) && isAtRest(other));
+    }
+
+    private static boolean isAtRest(PlainNode one) {
+        return figure(one, "cluster_slots_primary") + figure(one, "cluster_slots_replica") == KeySlot.SLOTS
+                && one.isWhole();
     }
 
     private static void awaitSlots(PlainNode of) {
@@ -244,6 +259,7 @@ class GatewayRequestsTest {
             PlainNode third = new PlainNode(PlainNode.clusterOfOne("join", seed));
             awaitSlots(third);
             third.close(); // hands the slots over again
+            awaitRest();
         });
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static dev.rondo.server.RestartingNodes.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -21,6 +22,8 @@ class ManyLoopsTest {
     @Test
     void aReplicaKeepsTheOrderOfEachKeysWrites() throws StartException {
         try (LocalCluster cluster = LocalCluster.start(2, "io-threads 4")) {
+            eventually(() ->
+                    cluster.nodes().stream().noneMatch(node -> node.table().hasMoves()));
             RondoServer primary = cluster.primaryOf("list0");
             List<String> keys = IntStream.iterate(0, i -> i + 1)
                     .mapToObj(i -> "list" + i)

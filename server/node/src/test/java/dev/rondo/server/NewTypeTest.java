@@ -179,6 +179,7 @@ class NewTypeTest {
             if (isRaft) { // a long log causes a checkpoint
                 through(gateway, client -> assertEquals("OK", client.call("SET", "{tape1}pad", "x".repeat(9 << 20))));
             } else {
+                nodes.awaitKey(0, "tape1");
                 nodes.ask(0, "BGREWRITEAOF");
             }
             eventually(() -> hasLargeRdbFile(isRaft ? "node0/raft/checkpoints" : "node0/appendonlydir"));

@@ -7,15 +7,15 @@ import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** A plain server inside the test, on a free port, with a folder of its own, and the clients that a test opened. */
 public final class PlainNode implements AutoCloseable {
     private final RondoServer server;
-    private final List<WireClient> clients = new ArrayList<>();
+    private final List<WireClient> clients = new CopyOnWriteArrayList<>();
 
     /** Starts a node with directives given as name, value, name, value... */
     public PlainNode(String... directives) {

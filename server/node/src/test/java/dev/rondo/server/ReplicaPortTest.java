@@ -29,14 +29,14 @@ class ReplicaPortTest {
     @BeforeAll
     static void start() {
         replicaPort = PlainNode.freePort();
-        String[] directives =
-                PlainNode.clusterOfOne("replica-port", Integer.toString(replicaPort), "availability-zone", "east");
+        String[] directives = PlainNode.clusterOfOne(
+                "replica-port", Integer.toString(replicaPort), "availability-zone", "east", "rebalance-slots", "16384");
         node = new PlainNode(directives);
         other = new PlainNode(PlainNode.clusterOfOne("join", "127.0.0.1:" + directives[3], "leave-timeout", "0"));
         WireClient atOther = other.connect();
         await().atMost(Duration.ofSeconds(60)).until(() -> {
             String info = String.valueOf(atOther.call("INFO", "cluster"));
-            return info.contains("cluster_slots_primary:8192") && info.contains("cluster_slots_incomplete:0");
+            return info.contains("cluster_slots_primary:8192") && node.isWhole() && other.isWhole();
         });
         boolean isHere = atOther.call("SET", "key1", "x") instanceof Err;
         String second = List.of("key2", "key3", "key4", "key5", "key6").stream()
@@ -45,6 +45,10 @@ class ReplicaPortTest {
                 .orElseThrow();
         ownKey = isHere ? "key1" : second;
         copiedKey = isHere ? second : "key1";
+        try (WireClient reader = WireClient.to(replicaPort)) {
+            reader.call("READONLY");
+            GatewayCluster.eventually(() -> "x".equals(reader.call("GET", copiedKey)));
+        }
     }
 
     @AfterAll
@@ -77,7 +81,7 @@ class ReplicaPortTest {
     void copiesAreReadAfterReadonly() {
         assertEquals(moved(copiedKey, other), error("GET", copiedKey));
         assertEquals("OK", client.call("READONLY"));
-        await().untilAsserted(() -> assertEquals("x", client.call("GET", copiedKey)));
+        assertEquals("x", client.call("GET", copiedKey));
         assertEquals(moved(copiedKey, other), error("SET", copiedKey, "y"));
         client.call("MULTI");
         assertEquals("QUEUED", client.call("GET", copiedKey));

@@ -140,6 +140,7 @@ class ReplicatedCommandsTest {
     @Test
     void aReplicaRefusesWritesAndLeavesExpiryToThePrimary() {
         run(primary, "DEBUG SET-ACTIVE-EXPIRE 0; SET brief 1 PX 1");
+        eventually(() -> assertEquals("1", run(replica, "DBSIZE")));
         awaitEqualDigests();
 
         assertTrue(run(replica, "SET a 1").contains("READONLY"));

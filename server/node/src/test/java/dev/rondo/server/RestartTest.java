@@ -28,6 +28,11 @@ class RestartTest {
     void aCrashedNodeFetchesOnlyWhatItsSnapshotLacks() {
         try (RestartingNodes nodes = filled("appendonly yes")) {
             List<List<Integer>> owners = owners(nodes);
+            int port = nodes.node(0).port();
+            IntStream.range(0, KEYS)
+                    .mapToObj(i -> "key" + i)
+                    .filter(key -> owners.get(KeySlot.of(Ascii.bytes(key))).contains(port))
+                    .forEach(key -> nodes.awaitKey(0, key));
             nodes.ask(0, "BGREWRITEAOF");
             eventually(() -> stat(nodes, 0, "aof_base_size") > KEYS * VALUE.length() / 4);
             long sent = sentByTheOthers(nodes);

@@ -111,6 +111,14 @@ final class RestartingNodes implements AutoCloseable {
         return reply[0];
     }
 
+    /** Waits until a node has a key, as its primary or as a replica. */
+    void awaitKey(int number, String key) {
+        try (WireClient client = WireClient.to(ports.get(number))) {
+            client.call("READONLY");
+            eventually(() -> Long.valueOf(1).equals(client.call("EXISTS", key)));
+        }
+    }
+
     void killAll() {
         running.values().forEach(node -> node.crash(0));
         running.clear();

@@ -75,6 +75,8 @@ class ShardedDatabasesDurabilityTest {
                 fill(client, "{synced}");
             }
             RondoServer second = cluster.add();
+            eventually(() ->
+                    cluster.nodes().stream().noneMatch(node -> node.table().hasMoves()));
             cluster.awaitWhole();
             int number = 0;
             while (cluster.primaryOf("{" + number + "}") != first) {

@@ -42,7 +42,7 @@ class SlotEffectsTest {
                     .withType(Faulty.TYPE)
                     .withCommits(mode ->
                             CommitMode.async((effects, nowMs) -> batches.add(text(effects)), slot -> 0, mode.rules())),
-            PlainNode.clusterOfOne());
+            PlainNode.clusterOfOne("enable-debug-command", "yes"));
     private final WireClient client = node.connect();
 
     /** Has no values, only a command that runs out of memory. */
@@ -151,18 +151,16 @@ class SlotEffectsTest {
 
     @Test
     void anExpiredKeyOfAnotherSlotIsToldToThatSlotsReplicas() {
-        call("DEBUG SET-ACTIVE-EXPIRE 0");
+        assertEquals("OK", call("DEBUG SET-ACTIVE-EXPIRE 0"));
         call("SET a 1 PX 1");
-        await().until(() -> call("EXISTS a").equals(0L) || batches.size() > 1);
-        batches.clear();
-        call("SET a 1 PX 1");
+        long expiredAtMs = System.currentTimeMillis() + 2;
+        await().until(() -> System.currentTimeMillis() > expiredAtMs);
         batches.clear();
         call("MULTI");
         call("RANDOMKEY");
         call("SET b 1");
-        await().until(() -> call("PING").equals("QUEUED"));
         call("EXEC");
-        assertTrue(batches.contains(SLOT_OF_B + ": SET b 1"), batches::toString);
+        expectBatches(SLOT_OF_A + ": DEL a", SLOT_OF_B + ": SET b 1");
     }
 
     @Test

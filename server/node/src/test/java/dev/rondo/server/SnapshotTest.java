@@ -241,9 +241,12 @@ class SnapshotTest {
     void theLastSnapshotWaitsForAScriptThatHasWritten() throws Exception {
         try (RondoServer server = start("shutdown-timeout", "100");
                 WireClient client = WireClient.to(server.port());
-                WireClient other = WireClient.to(server.port())) {
+                WireClient other = WireClient.to(server.port());
+                WireClient holder = WireClient.to(server.port())) {
             client.call("SET", "a", "0");
-            beginScript(client, other, "for i = 1, 5e7 do end redis.call('incr', 'a')");
+            holder.call("SUBSCRIBE", "hold"); // until just before the server stops
+            String waits = "while redis.call('pubsub', 'numsub', 'hold')[2] == 1 do end ";
+            beginScript(client, other, waits + "for i = 1, 4e7 do end redis.call('incr', 'a')");
         }
         assertEquals("2", savedValue());
     }

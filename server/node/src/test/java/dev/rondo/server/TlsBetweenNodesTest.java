@@ -11,7 +11,6 @@ import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.tls.TestAuthority;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,7 +61,8 @@ class TlsBetweenNodesTest {
     @Test
     void theGatewayServesTheKeysOfAllNodes() {
         int port = PlainNode.freePort();
-        String[] first = PlainNode.clusterOfOne("cluster-secret", SECRET, "gateway-port", Integer.toString(port));
+        String[] first = PlainNode.clusterOfOne(
+                "cluster-secret", SECRET, "gateway-port", Integer.toString(port), "rebalance-slots", "16384");
         try (PlainNode node = new PlainNode(directives(first));
                 PlainNode other = new PlainNode(
                         directives(PlainNode.clusterOfOne("cluster-secret", SECRET, "join", "127.0.0.1:" + first[3])));
@@ -88,7 +87,8 @@ class TlsBetweenNodesTest {
     @Test
     void theGatewayTellsWhyANodeRefusesItsLinksAndSeldomTriesAgain() {
         int port = PlainNode.freePort();
-        String[] first = PlainNode.clusterOfOne("cluster-secret", SECRET, "gateway-port", Integer.toString(port));
+        String[] first = PlainNode.clusterOfOne(
+                "cluster-secret", SECRET, "gateway-port", Integer.toString(port), "rebalance-slots", "16384");
         String[] second =
                 PlainNode.clusterOfOne("cluster-secret", SECRET, "join", "127.0.0.1:" + first[3], "maxclients", "1");
         try (PlainNode node = new PlainNode(directives(first));
@@ -101,11 +101,9 @@ class TlsBetweenNodesTest {
             Stream<String> keys = IntStream.range(0, 100)
                     .mapToObj(i -> "key" + i)
                     .filter(each -> own.call("GET", each) instanceof Err);
-            // The gateway tries for longer than the client waits at a time, but not that long for each slot.
+            // The gateway tries for 10 s, but not that long for each slot.
             client.send(Stream.concat(Stream.of("MGET"), keys).toArray(String[]::new));
-            Object reply = await().atMost(PATIENCE)
-                    .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-                    .until(client::read, Objects::nonNull);
+            Object reply = client.readPatiently();
             String reason = assertInstanceOf(Err.class, reply).text();
             assertTrue(reason.contains("max number of clients"), reason);
             long attempts = ((String) there.call("INFO", "stats"))

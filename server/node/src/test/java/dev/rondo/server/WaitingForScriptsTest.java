@@ -12,6 +12,7 @@ import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -27,12 +28,22 @@ class WaitingForScriptsTest {
     private static final int WINDOW_MS = 500;
 
     private static final String LOOP = "redis.call('GET', KEYS[1]) for i = 1, tonumber(ARGV[1]) do end return 1";
-    private static final String ENDLESS = "1e15";
-    /** About a second. */
-    private static final String LONG = "5e7";
+    /** With the argument "long", it outlasts its time on an event loop, and runs until "end" has a subscriber. */
+    private static final String SHORT_OR_LONG =
+            """
+            redis.call('GET', KEYS[1])
+            if ARGV[1] == 'long' then
+              for i = 1, 1e6 do end
+              redis.call('PUBLISH', 'moved', '')
+              while redis.call('PUBSUB', 'NUMSUB', 'end')[2] == 0 do
+                for i = 1, 1e4 do end
+              end
+            end
+            return 1""";
 
     private final PlainNode node = new PlainNode("busy-reply-threshold", "60000");
     private final WireClient admin = node.connect();
+    private final WireClient subscriber = node.connect();
 
     @AfterEach
     void stop() {
@@ -40,24 +51,26 @@ class WaitingForScriptsTest {
     }
 
     /** Starts a script that its event loop takes for a short one, so that it leaves the loop and no lane is busy. */
-    private WireClient moved(String loops) {
+    private WireClient moved() {
         WireClient client = node.connect();
         for (int i = 0; i < 3; i++) {
-            assertEquals(1L, client.call("EVAL", LOOP, "1", "k", "1"));
+            assertEquals(1L, client.call("EVAL", SHORT_OR_LONG, "1", "k", "short"));
         }
-        client.send("EVAL", LOOP, "1", "k", loops);
+        subscriber.call("SUBSCRIBE", "moved");
+        client.send("EVAL", SHORT_OR_LONG, "1", "k", "long");
+        subscriber.read();
         WireClient waiting = node.connect();
-        await().until(() -> !isAnswered(waiting, "GET", "k"));
+        assertEquals("PONG", waiting.call("PING"));
+        waiting.send("GET", "k");
+        assertTrue(waiting.isSilentFor(50));
         return client;
     }
 
-    private static boolean isAnswered(WireClient client, String... command) {
-        client.send(command);
-        if (client.isSilentFor(50)) {
-            return false;
-        }
-        client.read();
-        return true;
+    /** Gives the server time to notice what other clients have done, and then lets the script of a client end. */
+    private void endScript(WireClient busy) {
+        assertTrue(busy.isSilentFor(200));
+        subscriber.call("SUBSCRIBE", "end");
+        assertEquals(1L, busy.read());
     }
 
     private void assertEventLoopsSleep() {
@@ -87,7 +100,7 @@ class WaitingForScriptsTest {
     @Test
     void shortScriptsSleepUntilAScriptThatHasLeftItsEventLoopEnds() {
         assertEquals(1L, admin.call("EVAL", "return 1", "0"));
-        WireClient endless = moved(ENDLESS);
+        WireClient endless = moved();
         List<WireClient> waiting = Stream.generate(node::connect).limit(20).toList();
         waiting.forEach(client -> client.send("EVAL", "return 1", "0"));
         assertEventLoopsSleep();
@@ -128,7 +141,7 @@ class WaitingForScriptsTest {
         WireClient second = node.connect();
         second.send("BLMOVE", "source", "k", "LEFT", "LEFT", "0");
         awaitBlocked(2);
-        WireClient endless = moved(ENDLESS);
+        WireClient endless = moved();
         assertEquals(1L, admin.call("RPUSH", "source", "x"));
         assertEventLoopsSleep();
         killScript();
@@ -146,7 +159,7 @@ class WaitingForScriptsTest {
     @Test
     void whatAClientSentBeforeItClosedItsSideRunsAndIsAnswered() {
         assertEquals(1L, admin.call("EVAL", "return 1", "0"));
-        WireClient busy = moved(LONG);
+        WireClient busy = moved();
         WireClient client = node.connect();
         client.sendRaw(WireClient.request("INCR", "k"));
         client.sendRaw(WireClient.request("EVAL", "return 1", "0"));
@@ -155,7 +168,7 @@ class WaitingForScriptsTest {
         WireClient scripted = node.connect();
         scripted.send("EVAL", "return 1", "0");
         scripted.shutdownOutput();
-        assertEquals(1L, busy.readPatiently());
+        endScript(busy);
         for (long expected : new long[] {1, 1, 2}) {
             assertEquals(expected, client.read());
         }
@@ -166,32 +179,33 @@ class WaitingForScriptsTest {
 
     @Test
     void whatAClientSentBeforeItLeftRuns() {
-        WireClient busy = moved(LONG);
+        WireClient busy = moved();
         WireClient client = node.connect();
         client.send("SET", "k", "x");
         client.close();
-        assertEquals(1L, busy.readPatiently());
+        endScript(busy);
         await().until(() -> "x".equals(admin.call("GET", "k")));
     }
 
     @Test
     void aPipelineRunsAfterAResetUpToTheFirstCommandThatBlocks() {
-        WireClient busy = moved(LONG);
+        WireClient busy = moved();
         long before = connected();
         WireClient client = node.connect();
         client.sendTogether("PING", "APPEND k a", "EVAL return 0", "APPEND k b", "BLPOP list 0", "APPEND k c");
         assertEquals("PONG", client.read());
         client.reset();
-        assertEquals(1L, busy.readPatiently());
+        endScript(busy);
         await().until(() -> connected() == before);
         assertEquals("ab", admin.call("GET", "k"));
     }
 
     @Test
     void aConnectionThatIsResetDuringTheWaitEndsWithTheWait() throws IOException {
-        WireClient endless = moved(ENDLESS);
+        WireClient endless = moved();
         long before = connected();
         try (Socket client = new Socket(InetAddress.getLoopbackAddress(), node.port())) {
+            await().pollDelay(Duration.ZERO).until(() -> connected() == before + 1);
             client.getOutputStream().write(WireClient.request("GET", "k"));
             client.shutdownOutput();
             assertEventLoopsSleep();

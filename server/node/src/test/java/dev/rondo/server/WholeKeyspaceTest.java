@@ -37,7 +37,7 @@ class WholeKeyspaceTest {
 
     @Test
     void noCommandPassesOverTheKeysOfADeadNodeThatThisNodeIsAboutToServe() {
-        String[] first = PlainNode.clusterOfOne("leave-timeout", "0");
+        String[] first = PlainNode.clusterOfOne("leave-timeout", "0", "rebalance-slots", "16384");
         String[] second = PlainNode.clusterOfOne("leave-timeout", "0", "join", "127.0.0.1:" + first[3]);
         try (PlainNode node = PlainNode.with(TestHooks.NONE.withTables(SlowToApply::new), first)) {
             try (PlainNode other = new PlainNode(second)) {
@@ -72,14 +72,15 @@ class WholeKeyspaceTest {
         }
     }
 
-    /** Writes the keys while slots still move from one node to the other. Returns when the first one has all keys. */
+    /** Writes the keys when each node serves half of the slots. Returns when the first one has all keys. */
     private static void fill(PlainNode one, PlainNode other) {
         WireClient ofOne = one.connect();
         WireClient ofOther = other.connect();
-        await().atMost(Duration.ofMinutes(1)).until(() -> servedSlots(ofOther) >= 1024);
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> servedSlots(ofOther) == SlotTable.SLOTS / 2 && one.isWhole() && other.isWhole());
         for (int i = 0; i < KEYS; i++) {
             String key = "key" + i;
-            await().until(() -> "OK".equals(ofOne.call("SET", key, "x")) || "OK".equals(ofOther.call("SET", key, "x")));
+            assertTrue("OK".equals(ofOne.call("SET", key, "x")) || "OK".equals(ofOther.call("SET", key, "x")));
         }
         assertEquals(1L, ofOther.call("WAIT", "1", "0"));
     }

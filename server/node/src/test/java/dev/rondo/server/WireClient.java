@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * (Latin-1), integers {@link Long}, aggregates {@link List} and {@link Map}, errors {@link Err}, pushes {@link Push}.
  */
 public final class WireClient implements AutoCloseable {
-    private static final int TIMEOUT_MS = 10_000;
+    private static final int TIMEOUT_MS = 30_000;
     private static final int LONG_TIMEOUT_MS = 50_000;
 
     /** An error reply. */

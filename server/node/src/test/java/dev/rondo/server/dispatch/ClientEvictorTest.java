@@ -8,6 +8,7 @@ import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.net.tls.TestAuthority;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +82,11 @@ class ClientEvictorTest {
     /** Shows that the evictor has run. It closes larger clients first. */
     private static void evictSmallerClient(PlainNode node) {
         WireClient blocked = node.connect();
-        blocked.send("BLPOP", "k".repeat(1 << 20), "0");
+        try {
+            blocked.send("BLPOP", "k".repeat(1 << 20), "0");
+        } catch (UncheckedIOException expected) {
+            // Together with the other clients, a part of the request can already exceed the limit.
+        }
         assertTrue(blocked.isClosedByServer());
     }
 

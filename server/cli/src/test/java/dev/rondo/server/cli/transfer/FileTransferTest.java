@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.ParseResult;
+import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClient;
 
@@ -49,6 +50,10 @@ class FileTransferTest {
         return code + " " + Ascii.string(bytes.toByteArray());
     }
 
+    private static Remote at(RondoServer server) {
+        return new Remote(new HostAndPort("127.0.0.1", server.port()), null, null, null);
+    }
+
     private static void assertSays(int code, String part, String said) {
         assertTrue(said.startsWith(code + " ") && said.contains(part), said);
     }
@@ -57,7 +62,7 @@ class FileTransferTest {
     void anExportRefusesOrSkipsWhatItsServerCantLoad() throws Exception {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();
-                Jedis client = new Jedis("127.0.0.1", server.port())) {
+                Jedis client = new Jedis(at(server).connection())) {
             client.hset("h", "f", "v");
             client.hpexpireAt("h", 9_000_000_000_000L, "f");
             assertSays(1, "the key 'h' has a hash with expiring fields", run(server, true, "--for redis-7.2"));
@@ -79,7 +84,7 @@ class FileTransferTest {
     void jsonAndFiltersAreExportedAndComeBackFromALogInOneFile() throws Exception {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();
-                RedisClient client = RedisClient.create("127.0.0.1", server.port())) {
+                RedisClient client = at(server).server(0)) {
             client.jsonSet("json", "{\"a\":[1,2.5,null]}");
             client.bfAdd("bloom", "a");
             client.cfAdd("cuckoo", "a");

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The groups of several nodes in one process, with real threads and logs. */
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class GroupHostTest {
     private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int TICK_MS = 20;
@@ -368,7 +368,8 @@ class GroupHostTest {
         start(1);
         await().until(this::isSettled);
         Node only = nodes.get(0);
-        assertTimeout(Duration.ofSeconds(1), () -> only.host.passOnAll(only.peerTable));
+        // A node that waits for a successor gives up only after three seconds.
+        assertTimeout(Duration.ofMillis(2900), () -> only.host.passOnAll(only.peerTable));
         assertEquals(SlotGroups.GROUPS, only.led().size(), "it serves until its end");
     }
 }

@@ -8,6 +8,7 @@ import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -134,7 +135,8 @@ class ConfigCommandsTest {
         WireClient welcome = node.connect();
         assertEquals("PONG", welcome.call("PING"));
         welcome.close();
-        await().until(() -> {
+        // A client that is still refused can get a reset instead of the error.
+        await().ignoreException(UncheckedIOException.class).until(() -> {
             try (WireClient again = node.connect()) { // a client that went makes room
                 return "PONG".equals(again.call("PING"));
             }

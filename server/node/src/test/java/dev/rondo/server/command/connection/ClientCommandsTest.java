@@ -98,8 +98,10 @@ class ClientCommandsTest {
     void buffersHoldWhatIsNotAnsweredYet() {
         assertEquals("26", fields(client.call("CLIENT", "INFO")).get("qbuf")); // the bytes of this request
         other.sendRaw("BLPOP nothing 0\r\nPING\r\nPING\r\n".getBytes(US_ASCII));
-        await().until(() -> ofOther().get("flags").equals("b"));
-        assertEquals("12", ofOther().get("qbuf"));
+        await().untilAsserted(() -> {
+            assertEquals("b", ofOther().get("flags"));
+            assertEquals("12", ofOther().get("qbuf"));
+        });
         assertEquals("r", ofOther().get("events"));
         assertTrue(Long.parseLong(ofOther().get("tot-mem")) > 12);
     }

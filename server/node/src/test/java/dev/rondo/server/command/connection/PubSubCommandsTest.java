@@ -183,9 +183,11 @@ class PubSubCommandsTest {
         assertEquals(list("a", 1L, "z", 0L), publisher.call("PUBSUB", "NUMSUB", "a", "z"));
         assertEquals(1L, publisher.call("PUBSUB", "NUMPAT"));
         listener.close();
-        await().until(() -> publisher.call("PUBSUB", "NUMPAT").equals(0L));
-        assertEquals(list(), publisher.call("PUBSUB", "CHANNELS"));
-        assertEquals(list(), publisher.call("PUBSUB", "SHARDCHANNELS"));
+        await().untilAsserted(() -> {
+            assertEquals(0L, publisher.call("PUBSUB", "NUMPAT"));
+            assertEquals(list(), publisher.call("PUBSUB", "CHANNELS"));
+            assertEquals(list(), publisher.call("PUBSUB", "SHARDCHANNELS"));
+        });
         assertEquals(0L, publisher.call("PUBLISH", "a", "m"));
     }
 

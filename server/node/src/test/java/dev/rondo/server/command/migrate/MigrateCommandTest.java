@@ -220,8 +220,8 @@ class MigrateCommandTest {
                 new Err("ERR When using MIGRATE KEYS option, the key argument must be set to the empty string"),
                 call(migrate(1, "a 0 10 KEYS b")));
         Err refused = new Err("IOERR error or timeout writing to target instance");
-        assertEquals(refused, call(migrate(1, "a 0 100")));
-        assertEquals(refused, call(migrate(0, "keys 0 100 AUTH keys")));
+        assertEquals(refused, call(migrate(1, "a 0 5000")));
+        assertEquals(refused, call(migrate(0, "keys 0 5000 AUTH keys")));
         assertEquals(
                 new Err("IOERR error or timeout connecting to the client"), call("MIGRATE no.such.host. 1 a 0 1000"));
         assertEquals("1", call("GET a"));

@@ -28,6 +28,7 @@ public final class ObjectSize {
     /** Up to this size, arrays leave at most a sixteenth of the smallest region empty. */
     private static final int SMALL_BYTES = 16 * 1024;
 
+    private static final int SLAB_BYTES = 64 * 1024;
     private static final int NO_REGIONS = 0;
     private static final long REGION_BYTES = regionBytes();
 
@@ -69,15 +70,22 @@ public final class ObjectSize {
     /** Bytes of a byte array, with its share of the gaps in the heap. */
     public static long ofArray(long bytes) {
         long size = aligned(ARRAY_HEADER_BYTES + bytes);
-        return size <= SMALL_BYTES || REGION_BYTES == NO_REGIONS ? size : inRegions(size);
+        return size <= SMALL_BYTES || REGION_BYTES == NO_REGIONS ? size : inRegions(size, REGION_BYTES);
     }
 
-    /** What an object takes of a heap that is full of objects of its size. */
-    private static long inRegions(long objectBytes) {
-        if (objectBytes <= REGION_BYTES) {
-            return REGION_BYTES / (REGION_BYTES / objectBytes);
+    /**
+     * What an object takes of the heap. Slabs and chunks lie among objects of their own size. A larger object counts
+     * with its worst case: it just fails to fit behind smaller objects, and leaves a gap of its own size.
+     */
+    static long inRegions(long objectBytes, long regionBytes) {
+        if (objectBytes <= SLAB_BYTES) {
+            return regionBytes / (regionBytes / objectBytes);
         }
-        return (objectBytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
+        if (objectBytes <= regionBytes) {
+            long leastFilledBytes = Math.max(regionBytes - objectBytes, regionBytes / 2); // on average
+            return objectBytes * regionBytes / leastFilledBytes;
+        }
+        return (objectBytes + regionBytes - 1) / regionBytes * regionBytes;
     }
 
     /** Bytes of an array of byte arrays, such as a command. */

@@ -129,7 +129,7 @@ public final class Import {
             PrintStream out)
             throws IOException, InterruptedException {
         try (KeyCopier copier = new KeyCopier(to, true);
-                StreamImport stream = new StreamImport(from, to, copier, commands, selection);
+                StreamImport stream = new StreamImport(from, to, commands, selection);
                 LiveImport source = new LiveImport(from, copier, stream)) {
             AtomicBoolean isCopying = new AtomicBoolean(true);
             end.begin(() -> {

@@ -145,16 +145,14 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         send(new Sent(key, atMs, payload, pipeline.restore(key, atMs, payload, parameters())));
     }
 
+    /** Does nothing if the library is gone already. */
     void deleteLibrary(byte[] name) {
-        client.functionDelete(name);
-    }
-
-    /** Also true if the user may not ask. */
-    boolean mayHaveLibraries() {
-        try (UnifiedJedis node = target.server(0)) {
-            return !node.functionListBinary().isEmpty();
-        } catch (JedisDataException e) {
-            return true;
+        try {
+            client.functionDelete(name);
+        } catch (JedisException e) {
+            if (!Remote.reason(e).equals("ERR Library not found")) {
+                throw e;
+            }
         }
     }
 

@@ -18,7 +18,8 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import redis.clients.jedis.RedisClusterClient;
-import redis.clients.jedis.exceptions.JedisException;
+import redis.clients.jedis.UnifiedJedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /**
  * Applies the replication streams of the source's primaries to the target. For one thread.
@@ -31,6 +32,7 @@ import redis.clients.jedis.exceptions.JedisException;
  * databases that were empty at its start.
  */
 final class StreamImport implements AutoCloseable {
+    private static final String NO_FUNCTIONS = "the functions can't be copied";
     private static final int UNSEEN = -1;
     private static final int SEVERAL = -2;
     private static final int MAX_MOVED_KEYS = 1000;
@@ -38,7 +40,6 @@ final class StreamImport implements AutoCloseable {
     private record MovedKey(int database, String name) {}
 
     private final Remote source;
-    private final KeyCopier copier;
     private final CommandTable commands;
     private final Selection selection;
     private final TargetWriter writer;
@@ -50,16 +51,15 @@ final class StreamImport implements AutoCloseable {
     private final Set<MovedKey> movedKeys = new HashSet<>();
     private final Map<Integer, RedisClusterClient> sourceDatabases = new HashMap<>();
 
-    StreamImport(Remote source, Remote target, KeyCopier copier, CommandTable commands, Selection selection)
+    StreamImport(Remote source, Remote target, CommandTable commands, Selection selection)
             throws UnfollowableException {
         this.selection = selection;
         this.source = source;
-        this.copier = copier;
         this.commands = commands;
         this.writer = new TargetWriter(target, commands);
         this.crossSlots = new CrossSlotCommands(writer);
         this.fields = new HeldFieldExpiries(writer);
-        this.hadLibraries = copier.mayHaveLibraries();
+        this.hadLibraries = mayHaveLibraries(target);
         TargetScan.databases(writer, (node, database, hasExpiries) -> usedBefore.add(database));
         Arrays.fill(senders, UNSEEN);
         if (selection.skipsModules()) {
@@ -88,7 +88,7 @@ final class StreamImport implements AutoCloseable {
         for (SourceCommand command : transaction) {
             if (command.name().equals("FUNCTION")) {
                 if (shard == 0) { // all primaries have the same functions
-                    changeFunctions(command);
+                    TargetRetry.run(NO_FUNCTIONS, () -> changeFunctions(command));
                 }
             } else if (command.name().equals("FLUSHALL")) {
                 empty(shard, command, database -> true, slot -> true);
@@ -200,9 +200,18 @@ final class StreamImport implements AutoCloseable {
         }
     }
 
+    /** Also true if the user may not ask. */
+    private static boolean mayHaveLibraries(Remote target) {
+        try (UnifiedJedis node = target.server(0)) {
+            return !node.functionListBinary().isEmpty();
+        } catch (JedisDataException e) {
+            return true;
+        }
+    }
+
     private void changeFunctions(SourceCommand command) throws UnfollowableException {
         byte[] last = command.argument(command.arguments().length - 1);
-        try {
+        try (KeyCopier copier = new KeyCopier(writer.liveNode(), true)) {
             if (command.word(1).equals("FLUSH") || command.word(3).equals("FLUSH")) {
                 if (hadLibraries) {
                     throw new UnfollowableException("the source has removed all functions, and the target has its own");
@@ -218,8 +227,8 @@ final class StreamImport implements AutoCloseable {
             } else if (!command.word(1).equals("FLUSH")) {
                 throw UnfollowableException.of(command);
             }
-        } catch (FunctionPayload.FormatException | JedisException e) {
-            throw new UnfollowableException("the functions can't be copied: " + Remote.reason(e));
+        } catch (FunctionPayload.FormatException e) {
+            throw new UnfollowableException(NO_FUNCTIONS + ": " + Remote.reason(e));
         }
     }
 

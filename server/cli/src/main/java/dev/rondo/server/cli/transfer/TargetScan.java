@@ -4,13 +4,11 @@ import dev.rondo.server.psync.UnfollowableException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Jedis;
-import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisRedirectionException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.resps.ScanResult;
@@ -36,21 +34,7 @@ final class TargetScan {
      * after a failover or restart. So the visitor can see a key twice.
      */
     static void databases(TargetWriter writer, DatabaseVisitor visitor) throws UnfollowableException {
-        Long firstFailureNs = null;
-        while (true) {
-            try {
-                visitPrimaries(writer, visitor);
-                return;
-            } catch (JedisException e) {
-                if (firstFailureNs == null) {
-                    firstFailureNs = System.nanoTime();
-                }
-                if (!TargetWriter.isTemporary(e) || System.nanoTime() - firstFailureNs > TargetWriter.MAX_RETRY_NS) {
-                    throw new UnfollowableException("a scan of the target has failed: " + Remote.reason(e));
-                }
-                LockSupport.parkNanos(TargetWriter.PAUSE_NS);
-            }
-        }
+        TargetRetry.run("a scan of the target has failed", () -> visitPrimaries(writer, visitor));
     }
 
     private static void visitPrimaries(TargetWriter writer, DatabaseVisitor visitor) throws UnfollowableException {

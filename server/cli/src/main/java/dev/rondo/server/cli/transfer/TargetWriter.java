@@ -114,6 +114,7 @@ final class TargetWriter implements AutoCloseable {
     /** Whether a failover or restart of the target can cause this failure. */
     static boolean isTemporary(JedisException failure) {
         return failure instanceof JedisConnectionException
+                || failure.getCause() instanceof JedisConnectionException // from the client of a cluster
                 || REFUSAL.matcher(Remote.reason(failure)).matches();
     }
 

@@ -42,9 +42,8 @@ class StreamImportTest {
         try (RondoServer server =
                 RondoServer.builder().set("cluster-enabled", "no").start()) {
             Remote target = new Remote(new HostAndPort("127.0.0.1", server.port()), null, null, null);
-            try (KeyCopier copier = new KeyCopier(target, true);
-                    StreamImport stream = new StreamImport(
-                            target, target, copier, COMMANDS, new Selection(DatabaseMap.parse(), false, COMMANDS));
+            try (StreamImport stream = new StreamImport(
+                            target, target, COMMANDS, new Selection(DatabaseMap.parse(), false, COMMANDS));
                     RedisClient client = target.server(0)) {
                 stream.apply(0, commands("SET renewed 41 PXAT 1", "SET over 1 EXAT 1", "SETEX relative 1000 v"));
                 stream.apply(0, commands("MSETEX 2 a 1 b 2 NX PXAT 1", "PERSIST b"));
@@ -59,9 +58,8 @@ class StreamImportTest {
                 assertFalse(client.exists("over"));
                 assertEquals(1000, (double) client.ttl("relative"), 500);
             }
-            try (KeyCopier copier = new KeyCopier(target, true);
-                    StreamImport second = new StreamImport(
-                            target, target, copier, COMMANDS, new Selection(DatabaseMap.parse(), false, COMMANDS))) {
+            try (StreamImport second =
+                    new StreamImport(target, target, COMMANDS, new Selection(DatabaseMap.parse(), false, COMMANDS))) {
                 for (String onOlderKeys : List.of("FLUSHALL", "FLUSHDB", "SWAPDB 1 0", "CLUSTER FLUSHSLOT 1")) {
                     assertThrows(UnfollowableException.class, () -> second.apply(0, commands(onOlderKeys)));
                 }
@@ -74,9 +72,7 @@ class StreamImportTest {
             throws IOException, StartException {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();
-                KeyCopier copier = new KeyCopier(at(server.port()), true);
-                StreamImport stream =
-                        new StreamImport(at(server.port()), at(server.port()), copier, COMMANDS, selection);
+                StreamImport stream = new StreamImport(at(server.port()), at(server.port()), COMMANDS, selection);
                 Jedis client = new Jedis(at(server.port()).connection())) {
             stream.apply(0, commands);
             stream.flush();
@@ -158,33 +154,29 @@ class StreamImportTest {
     @Test
     void aFlushOfOneShardKeepsTheKeysOfTheOthers() throws IOException, StartException {
         try (RondoServer server = RondoServer.builder().start();
-                KeyCopier copier = new KeyCopier(at(server.port()), true);
                 StreamImport stream = new StreamImport(
                         at(server.port()),
                         at(server.port()),
-                        copier,
                         COMMANDS,
                         new Selection(DatabaseMap.parse(), false, COMMANDS));
                 Jedis client = new Jedis(at(server.port()).connection())) {
             stream.apply(1, commands("SET a 1", "SET b 1", "CLUSTER FLUSHSLOT 3300"));
-            copier.function(Ascii.bytes("#!lua name=l\nredis.register_function('f', function() end)"));
+            client.functionLoad(Ascii.bytes("#!lua name=l\nredis.register_function('f', function() end)"));
             stream.apply(0, commands("SET c 1", "FLUSHALL", "FUNCTION FLUSH"));
             assertThrows(UnfollowableException.class, () -> stream.apply(0, commands("SWAPDB 0 1")));
             stream.checkTarget();
             stream.cleanUp();
             assertEquals(Set.of("a"), client.keys("*"));
-            assertFalse(copier.mayHaveLibraries());
+            assertEquals(List.of(), client.functionList());
         }
     }
 
     @Test
     void aShardedTargetGetsTheWritesOfRedis8ThatCrossSlots() throws IOException, StartException {
         try (RondoServer server = RondoServer.builder().start();
-                KeyCopier copier = new KeyCopier(at(server.port()), true);
                 StreamImport stream = new StreamImport(
                         at(server.port()),
                         at(server.port()),
-                        copier,
                         COMMANDS,
                         new Selection(DatabaseMap.parse(), false, COMMANDS));
                 RedisClient client = at(server.port()).server(0)) {
@@ -233,14 +225,29 @@ class StreamImportTest {
         try (RondoServer server =
                         RondoServer.builder().set("cluster-enabled", "no").start();
                 BreakingProxy proxy = new BreakingProxy(server.port(), "SCAN", false);
-                KeyCopier copier = new KeyCopier(at(server.port()), true);
-                StreamImport stream = new StreamImport(at(server.port()), at(proxy.port()), copier, COMMANDS, all);
+                StreamImport stream = new StreamImport(at(server.port()), at(proxy.port()), COMMANDS, all);
                 RedisClient client = at(server.port()).server(0)) {
             stream.apply(0, commands("SET before 1", "FLUSHALL", "SET after 1"));
             stream.flush();
             proxy.deliver();
             stream.cleanUp();
             assertEquals(Set.of("after"), client.keys("*"));
+        }
+    }
+
+    @Test
+    @Timeout(120)
+    void aChangeOfFunctionsGoesOnAfterALostReply() throws Exception {
+        Selection all = new Selection(DatabaseMap.parse(), false, COMMANDS);
+        try (RondoServer server =
+                        RondoServer.builder().set("cluster-enabled", "no").start();
+                BreakingProxy proxy = new BreakingProxy(server.port(), "DELETE", false);
+                StreamImport stream = new StreamImport(at(server.port()), at(proxy.port()), COMMANDS, all);
+                RedisClient client = at(server.port()).server(0)) {
+            client.functionLoad("#!lua name=l\nredis.register_function('f', function() end)");
+            stream.apply(0, commands("FUNCTION DELETE l"));
+            proxy.deliver();
+            assertEquals(List.of(), client.functionList());
         }
     }
 

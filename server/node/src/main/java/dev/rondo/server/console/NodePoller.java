@@ -34,6 +34,8 @@ final class NodePoller implements Upstream.Events {
     private static final int LONGEST_CODE = 8;
     /** A node counts and logs refused logins, so they must not come every second. */
     private static final int ROUNDS_AFTER_REFUSAL = 4;
+    /** After so many rounds without a reply, the node counts as silent, and gets a new connection. */
+    private static final int MAX_SILENT_ROUNDS = 15;
 
     private static final String SLOT_STATS = "slot-stats";
     /** Replaces the request for the largest slots while the node measures the load of slots. */
@@ -71,6 +73,7 @@ final class NodePoller implements Upstream.Events {
     private boolean isConnected;
     private int missingForLogin;
     private int roundsToPause;
+    private int silentRounds;
     private boolean isEnded;
 
     /** {@code login} is asked for each new connection. */
@@ -106,6 +109,8 @@ final class NodePoller implements Upstream.Events {
             for (Map.Entry<String, byte[][]> each : requests.entrySet()) {
                 upstream.send(isAskedByLoad(each.getKey()) ? SLOTS_BY_LOAD : each.getValue());
             }
+        } else if (++silentRounds > MAX_SILENT_ROUNDS) {
+            upstream.close("it does not answer");
         }
     }
 
@@ -137,6 +142,7 @@ final class NodePoller implements Upstream.Events {
 
     @Override
     public void replied(byte[] bytes, int from, int to) {
+        silentRounds = 0;
         if (missingForLogin > 0) {
             repliedToLogin(bytes, from, to);
             return;
@@ -169,6 +175,7 @@ final class NodePoller implements Upstream.Events {
     public void closed(String reason, long unsent) {
         upstream = null;
         isConnected = false;
+        silentRounds = 0;
         awaited.clear();
         latest.clear();
         if (!isEnded) {

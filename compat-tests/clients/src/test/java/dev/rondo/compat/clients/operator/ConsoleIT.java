@@ -161,6 +161,15 @@ class ConsoleIT {
         browser.await("//*[@id='hot-slots-hint']", "not measured");
     }
 
+    /** On a new connection, the first question would be for the largest slots, and not for the busiest. */
+    @Test
+    void theConsoleKeepsItsConnectionToAnotherNode() {
+        RespConnection other = admins.get(cluster.nodes().indexOf(followers.get(1)));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> other.command("CLIENT", "LIST").asText(), clients -> clients.lines()
+                        .anyMatch(line -> line.matches(".* age=([3-9]|\\d\\d+) .*cmd=cluster.slot-stats.*")));
+    }
+
     @Test
     void theKeyBrowserShowsEachType() {
         run("SET", "my:string", "<b>bold</b>", "EX", "864000");

@@ -113,7 +113,7 @@ public final class JedisLoad implements AutoCloseable {
                     }
                 }
             } catch (RuntimeException e) {
-                error(now, keys.get(index) + ": " + e + ", after " + List.of(e.getSuppressed()));
+                error(now, keys.get(index) + ": " + e + ", after " + e.getCause());
             }
             long tookNs = System.nanoTime() - fromNs;
             now.latencies.recordWithMissed(tookNs, intervalNs);

@@ -175,7 +175,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.health = new GroupHealth(peerTable, plans);
         this.databases = databases;
         this.stop = stop;
-        this.leaderless = new LeaderlessSlots(databases.get(0), service::isServedElsewhere, leaderWaitTimeout::mayWait);
+        this.leaderless = new LeaderlessSlots(databases.get(0), this::isServedElsewhere, leaderWaitTimeout::mayWait);
         RaftFolder raft = RaftFolder.in(folder, form);
         CheckpointFolder checkpoints = new CheckpointFolder(raft.checkpoints());
         this.file = new ClusterFile(raft.path());
@@ -700,6 +700,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public boolean isDue(Slot slot) {
         return leaderless.isDue(slot);
+    }
+
+    /** Others can hear of a new leader before its slots and table are ready. It must not send their clients back. */
+    private boolean isServedElsewhere(int slot) {
+        return served.of(SlotGroups.of(slot)) == null && service.isServedElsewhere(slot);
     }
 
     @Override

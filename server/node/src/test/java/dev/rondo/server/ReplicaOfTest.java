@@ -83,6 +83,13 @@ class ReplicaOfTest {
     }
 
     @Test
+    void aSortWithWeightsThatOnlyTheSourceAcceptsIsFollowed() throws IOException {
+        follow(client);
+        source.send("RPUSH list 1\0z 0", "SORT list STORE sorted");
+        await(client, "LRANGE sorted 0 -1", "[0, 1\0z]");
+    }
+
+    @Test
     void aTornTransactionRunsOnceInItsDatabase() throws IOException {
         follow(client);
         client.call("SELECT", "3");

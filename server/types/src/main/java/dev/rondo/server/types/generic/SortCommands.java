@@ -156,8 +156,13 @@ final class SortCommands {
         if (weight != null && options.by() != null) {
             call.requireWorkingRoom(weight.length);
         }
-        double number = options.alpha() || weight == null ? 0 : ScoreText.parse(weight);
+        double number = options.alpha() || weight == null ? 0 : number(weight, call);
         return new Weighted(element, number, weight);
+    }
+
+    /** Redis 7 and Valkey take more texts for numbers than Redis 8, such as the empty one. Their SORT must replay. */
+    private static double number(byte[] weight, Call call) {
+        return call.mustObey() ? ScoreText.parseEnd(weight, 0) : ScoreText.parse(weight);
     }
 
     private static Comparator<Weighted> order(SortOptions options) {

@@ -119,8 +119,18 @@ class DumpIT {
         assertEquals(content, SampleValues.read(candidate, "again"), () -> Escaped.quoted(payload));
         if (DumpPayload.versionOf(dumped.asText()) == DumpPayload.COMMON_VERSION) {
             assertEquals(Reply.status("OK"), restore(model, "again", dumped), () -> Escaped.quoted(payload));
-            assertEquals(content, SampleValues.read(model, "again"), () -> Escaped.quoted(payload));
+            assertEquals(
+                    comparable(content), comparable(SampleValues.read(model, "again")), () -> Escaped.quoted(payload));
         }
+    }
+
+    /** Redis 7 reports a lag for an empty stream. Redis 8 has mended that. */
+    private static List<String> comparable(List<String> content) {
+        return Model.installed() == Model.OLDER_REDIS && content.contains("length = :0")
+                ? content.stream()
+                        .map(line -> line.replaceAll("\"lag\", .*", ""))
+                        .toList()
+                : content;
     }
 
     /** With one to three bytes changed, most of them near the beginning, where lengths stand; or cut short. */

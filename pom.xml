@@ -70,7 +70,7 @@
     <nullaway.version>0.12.10</nullaway.version>
     <palantir.version>2.74.0</palantir.version>
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
-    <test.forks>4</test.forks>
+    <test.forks>3</test.forks>
     <test.agent />
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
@@ -472,21 +472,7 @@
                 <excludedGroups>soak,${excluded.tags}</excludedGroups>
               </configuration>
             </execution>
-            <!-- Tests of faults: they wait half of the time, but nodes must not starve. -->
-            <execution>
-              <id>in-pairs</id>
-              <goals>
-                <goal>integration-test</goal>
-              </goals>
-              <configuration>
-                <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
-                <forkCount>2</forkCount>
-                <groups>in-pairs</groups>
-                <excludedGroups>soak,${excluded.tags}</excludedGroups>
-                <runOrder>alphabetical</runOrder> <!-- else the longest, ChaosIT, may run last and alone -->
-              </configuration>
-            </execution>
-            <!-- All others. -->
+            <!-- All others. Two of them keep two cores busy. With a third, starving nodes take one another for dead. -->
             <execution>
               <id>side-by-side</id>
               <goals>
@@ -495,8 +481,8 @@
               </goals>
               <configuration>
                 <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
-                <forkCount>3</forkCount>
-                <excludedGroups>alone,in-pairs,soak,${excluded.tags}</excludedGroups>
+                <forkCount>2</forkCount>
+                <excludedGroups>alone,soak,${excluded.tags}</excludedGroups>
                 <runOrder>alphabetical</runOrder> <!-- the last packages have short tests, so all forks end together -->
               </configuration>
             </execution>

@@ -6,12 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.compat.chaos.CrashRun.Crash;
 import dev.rondo.compat.chaos.CrashRun.Fsync;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** After kill -9, a server without a cluster has all writes that its append-only log promises. */
-@Tag("in-pairs")
 class CrashIT {
     private static final int MAX_MS = 600;
     private static final int MAX_MS_EVERYSEC = 4000; // longer than what may be lost

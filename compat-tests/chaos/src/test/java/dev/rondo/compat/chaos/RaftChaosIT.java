@@ -18,7 +18,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commit mode {@code raft}: the replies to all clients fit together under faults, and those of bad nodes do not. */
-@Tag("in-pairs")
 class RaftChaosIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The primary of a replicated server is cut off and killed, and returns with writes that no other node has. */
-@Tag("in-pairs")
 class ReplicatedChaosIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
  * Spring Boot, BullMQ and redis-cli work through gateways at the same time, while a node is killed and another joins.
  * The commit mode is {@code replica}, because {@code async} may lose the last acknowledged writes of the killed node.
  */
-@Tag("in-pairs")
 @Tag("node")
 @Tag("spring")
 class GatewayProgramsIT {

@@ -16,12 +16,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A write is accepted only if every node that applies it has room for it. */
-@Tag("in-pairs")
 @Timeout(240)
 class ClusterHeapBudgetIT {
     private static String tagOf(RondoCluster cluster, ServerProcess primary) {

@@ -15,14 +15,12 @@ import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When memory is used up, the same kinds of keys go as with redis-server, and replicas hold what primaries hold. */
-@Tag("in-pairs")
 class EvictionIT {
     private static final int KEYS = 20_000;
     private static final int CLUSTER_KEYS = 60_000;

@@ -12,11 +12,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that stood still learns whether it was replaced before it serves anybody. */
-@Tag("in-pairs")
 class FreezeIT {
     private static final Duration NOTICED = Duration.ofSeconds(60);
     private static final Duration AGREED = Duration.ofSeconds(60);

@@ -15,13 +15,11 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
 /** A limit on the size of files stands for the full disk, because it needs no root. */
-@Tag("in-pairs")
 class FullDiskIT {
     private static final List<String> KEYS =
             IntStream.range(0, 100).mapToObj(i -> "key" + i).toList();

@@ -11,7 +11,6 @@ import dev.rondo.compat.testkit.ServerProcess;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -20,7 +19,6 @@ import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Without maxmemory, a node takes data until its heap is nearly full. Then it refuses more, and goes on. */
-@Tag("in-pairs")
 @Timeout(60)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FullHeapIT {

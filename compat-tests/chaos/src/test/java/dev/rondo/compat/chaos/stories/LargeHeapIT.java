@@ -6,11 +6,9 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node with the heap that the JVM chooses on a machine with 256 GB. The test uses hardly any of this memory. */
-@Tag("in-pairs")
 class LargeHeapIT {
     @Test
     void anIdleNodeStopsCollectingGarbage() {

@@ -28,7 +28,6 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
 /** Slots move while clients write: nothing acknowledged is lost or done twice, and no client sees an error. */
-@Tag("in-pairs")
 class MembershipUnderLoadIT {
     private static final int WRITERS = 4;
     private static final int KEYS_PER_WRITER = 500;
@@ -174,8 +173,7 @@ class MembershipUnderLoadIT {
                     acknowledged.put(key, write.to(client, key, round));
                     writes.increment();
                 } catch (RuntimeException e) {
-                    errors.add(new AssertionError(
-                            Instant.now() + " " + key + ": " + e + ", after " + List.of(e.getSuppressed()), e));
+                    errors.add(new AssertionError(Instant.now() + " " + key + ": " + e + ", after " + e.getCause(), e));
                     acknowledged.remove(key);
                 }
                 LockSupport.parkNanos(PAUSE_NS);

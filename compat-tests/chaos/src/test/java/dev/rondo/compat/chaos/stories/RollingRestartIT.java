@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restart under load loses nothing, shows clients no error, and copies less than 5 % of the node's data. */
-@Tag("in-pairs")
 class RollingRestartIT {
     private static final int NODES = 3;
     private static final int THREADS = 4;

@@ -22,7 +22,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with real heaps: the formula of the manual holds, and nodes with less memory survive the loss of one. */
-@Tag("in-pairs")
 class SizingIT {
     private static final int BATCH = 200;
     private static final int TIMEOUT_MS = 60_000;

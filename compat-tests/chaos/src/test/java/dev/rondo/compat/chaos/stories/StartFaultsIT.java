@@ -16,11 +16,9 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that cannot start says why in one plain sentence and ends with exit code 1; others are not disturbed. */
-@Tag("in-pairs")
 class StartFaultsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

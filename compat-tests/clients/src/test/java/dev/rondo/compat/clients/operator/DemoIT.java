@@ -20,12 +20,10 @@ import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first minute of a stranger with Rondo: one command starts three nodes, redis-cli works, Ctrl-C ends it all. */
-@Tag("in-pairs")
 class DemoIT {
     private static final Pattern INVITATION = Pattern.compile("redis-cli -c -p (\\d+)");
 

@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator follows the page on replicated servers. */
-@Tag("in-pairs")
 class ReplicatedPageIT {
     private static final String PAGE = "operating/replicated.md";
 

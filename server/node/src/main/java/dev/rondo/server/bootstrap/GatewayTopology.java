@@ -8,9 +8,6 @@ import dev.rondo.server.gateway.Topology;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
-import io.netty.channel.Channel;
-import io.netty.channel.EventLoop;
-import io.netty.util.concurrent.Future;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +46,6 @@ record GatewayTopology(ClusterService cluster) implements Topology {
 
     @Override
     public ChannelOpener transportTo(Member member) {
-        return new LinkOpener(cluster.transport(), Identity.of(member));
-    }
-
-    /** No lambda, because the console keeps its connection to a node only while the openers are equal. */
-    private record LinkOpener(Transport transport, Identity node) implements ChannelOpener {
-        @Override
-        public Future<Channel> open(EventLoop loop) {
-            return transport.connect(node, Purpose.GATEWAY, loop);
-        }
+        return cluster.transport().opener(Identity.of(member), Purpose.GATEWAY);
     }
 }

@@ -200,6 +200,18 @@ public final class Transport implements AutoCloseable {
         return connect(to, request(to.id(), purpose), loop);
     }
 
+    /** Calls {@link #connect} for each channel. Openers for the same node and purpose are equal. */
+    public ChannelOpener opener(Identity to, Purpose purpose) {
+        return new Opener(this, to, purpose);
+    }
+
+    private record Opener(Transport transport, Identity to, Purpose purpose) implements ChannelOpener {
+        @Override
+        public Future<Channel> open(EventLoop loop) {
+            return transport.connect(to, purpose, loop);
+        }
+    }
+
     /** Like {@link #connect}, for the bytes of one client. The other node must {@link #acceptRelayed}. */
     public ChannelOpener relayTo(Identity to, RelayHeader header) {
         return loop -> connect(to, request(to.id(), Purpose.RELAY).setRelay(header), loop);

@@ -29,7 +29,7 @@ public final class ClusterTester {
      * Resets the settings that random commands change to their defaults. A killed node forgets the changes, but the
      * model does not.
      */
-    private static final String[] STREAM_LIMITS = {
+    static final String[] STREAM_LIMITS = {
         "CONFIG", "SET", "stream-node-max-entries", "100", "stream-node-max-bytes", "4096"
     };
 

@@ -1,5 +1,6 @@
 package dev.rondo.compat.differential;
 
+import net.jqwik.api.lifecycle.BeforeProperty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.testkit.RedisServers;
@@ -47,6 +48,13 @@ class DifferentialIT {
         clusterOfOneRedis = RedisServers.clusterOfOne(RedisServers.prompt());
         clusterOfOneRondo = RondoNodes.clusterOfOne();
         raftRondo = RondoNodes.clusterOfOne("--commit-mode", "raft");
+    }
+
+    /** Episodes change these directives, and the properties pair the servers in different ways. */
+    @BeforeProperty
+    void resetLimitsOfStreams() {
+        List.of(plainRedis, plainRondo, clusterOfOneRedis, clusterOfOneRondo, raftRondo)
+                .forEach(server -> server.ask(ClusterTester.STREAM_LIMITS));
     }
 
     @AfterContainer

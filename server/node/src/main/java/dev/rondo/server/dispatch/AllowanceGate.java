@@ -49,8 +49,10 @@ final class AllowanceGate {
      */
     boolean holdsBack(Client client, byte[][] arguments) {
         long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
-        boolean fitsShare = bytes <= memory.maxWriteBytes();
-        boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * bytes <= memory.servedBytes() / MAX_EVICTED_DIVISOR;
+        long missingBytes = Math.max(0, bytes - memory.maxWriteBytes());
+        boolean fitsShare = missingBytes == 0;
+        long evictableBytes = memory.servedBytes() / MAX_EVICTED_DIVISOR;
+        boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * missingBytes <= evictableBytes;
         long nowNs = System.nanoTime();
         if (client.lacksAllowanceSinceNs() == 0) {
             if (!mayEvict && (!fitsShare || memory.isFull())) {
@@ -58,7 +60,7 @@ final class AllowanceGate {
             }
             client.lacksAllowanceSinceNs(nowNs | 1);
             if (!fitsShare) {
-                evictor.evictBytes(EVICTED_PER_BYTE * bytes);
+                evictor.evictBytes(Math.min(EVICTED_PER_BYTE * bytes, evictableBytes));
             }
         } else if (nowNs - client.lacksAllowanceSinceNs() > maxWaitNs(bytes) || memory.isFull()) {
             return false;

@@ -1,6 +1,5 @@
 package dev.rondo.compat.differential;
 
-import net.jqwik.api.lifecycle.BeforeProperty;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.testkit.RedisServers;
@@ -21,6 +20,7 @@ import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.lifecycle.AfterContainer;
 import net.jqwik.api.lifecycle.BeforeContainer;
+import net.jqwik.api.lifecycle.BeforeProperty;
 
 /**
  * Rondo answers random commands as redis-server does and ends with the same keyspace. Failing episodes are made small

@@ -72,6 +72,8 @@
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
     <test.forks>3</test.forks>
     <test.agent />
+    <!-- The tags of the tests that are left out. ./rondo test chooses them by its tier, and by what is installed. -->
+    <excluded.tags>redis8,valkey,s3,node,python,applications,spring,browser,helm</excluded.tags>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
     <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Dsun.misc.unsafe.memory.access=allow</test.jvm>
@@ -403,46 +405,13 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <showWarnings>true</showWarnings>
             <parameters>true</parameters>
+            <proc>none</proc>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
               <!-- Without it, the JVM makes a class for each kind of concatenation when it first runs: a node starts later. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -XepOpt:NullAway:AnnotatedPackages=dev.rondo -XepOpt:NullAway:AssertsEnabled=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
-          <executions>
-            <!-- The same checks without NullAway: an unexpected null fails a test anyway. -->
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compilerArgs>
-                  <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
-                  <arg>-Werror</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDstringConcat=inline</arg>
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:NullAway:OFF</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -451,6 +420,7 @@
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm} @{test.agent} -Drondo.hash-seed=1</argLine>
             <forkCount>${test.forks}</forkCount>
+            <excludedGroups>${excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -523,110 +493,106 @@
             </execution>
           </executions>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <version>3.0.0</version>
+          <configuration>
+            <java>
+              <palantirJavaFormat>
+                <version>${palantir.version}</version>
+              </palantirJavaFormat>
+              <removeUnusedImports />
+              <formatAnnotations />
+            </java>
+          </configuration>
+        </plugin>
       </plugins>
     </pluginManagement>
-    <plugins>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.0.0</version>
-        <configuration>
-          <java>
-            <palantirJavaFormat>
-              <version>${palantir.version}</version>
-            </palantirJavaFormat>
-            <removeUnusedImports />
-            <formatAnnotations />
-          </java>
-        </configuration>
-        <executions>
-          <execution>
-            <phase>process-sources</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <requireMavenVersion>
-                  <version>3.6.3</version>
-                </requireMavenVersion>
-                <requireJavaVersion>
-                  <version>17</version>
-                </requireJavaVersion>
-                <dependencyConvergence />
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
   </build>
 
   <profiles>
-    <!--
-      Java 17, 21 and 25 compile Rondo without a warning. A later JDK can have new warnings, and Error Prone and the
-      formatter depend on the internals of its compiler. None of this may keep a user from building.
-      The launcher also uses this profile for the first build in a clone, because the checks take much time.
-    -->
+    <!-- ./rondo lint: the format check and static analysis. Java 17, 21 and 25 find no fault. -->
     <profile>
-      <id>unchecked</id>
-      <activation>
-        <jdk>[26,)</jdk>
-      </activation>
+      <id>lint</id>
       <properties>
-        <spotless.check.skip>true</spotless.check.skip>
+        <errorprone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF</errorprone.flags>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-XDstringConcat=inline</arg>
-                </compilerArgs>
-                <annotationProcessorPaths combine.self="override" />
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.self="override">
-                      <arg>-XDstringConcat=inline</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
-    </profile>
-    <!-- ./rondo test quick: commands, data types and the pure engines, and a cluster of each commit mode. -->
-    <profile>
-      <id>quick</id>
-      <build>
+        <!-- In the usual folder, Maven would take the classes as up to date, and never analyze their sources. -->
+        <directory>${project.basedir}/target/lint</directory>
         <plugins>
           <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <version>3.6.2</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <dependencyConvergence />
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>process-sources</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <includes>
-                <include>%regex[.*/(resp|rdb|keyspace|command|types|modules|lua|raft/core|failover)/.*Test.class]</include>
-                <include>%regex[.*/(acl|config|scripting|replication|gateway|docs)/.*Test.class]</include>
-                <include>GuaranteesTest, PromisesTest, ArchitectureTest</include>
-              </includes>
+              <proc combine.self="override" />
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-classfile,-requires-automatic</arg>
+                <arg>-Werror</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone.flags} -XepOpt:NullAway:AnnotatedPackages=dev.rondo -XepOpt:NullAway:AssertsEnabled=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <!-- The same checks without NullAway: an unexpected null fails a test anyway. -->
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${errorprone.flags} -Xep:NullAway:OFF</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

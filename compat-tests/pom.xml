@@ -17,6 +17,7 @@
 
   <modules>
     <module>testkit</module>
+    <module>smoke</module>
     <module>clients</module>
     <module>differential</module>
     <module>chaos</module>
@@ -24,8 +25,6 @@
   </modules>
 
   <properties>
-    <!-- Tests that need more than a JDK and redis-server: ./rondo test includes them where they can run. -->
-    <excluded.tags>node,python,spring,browser,redis8,valkey</excluded.tags>
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -68,7 +67,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>prepare-package</phase> <!-- an interrupted build leaves no jar without its libraries -->
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

@@ -73,7 +73,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <phase>package</phase>
+            <phase>prepare-package</phase> <!-- an interrupted build leaves no jar without its libraries -->
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

@@ -9,11 +9,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Nodes that lose each other completely. */
 @Timeout(180)
+@Tag("slow")
 class ClusterSplitTest {
     private final LocalCluster cluster = new LocalCluster();
 

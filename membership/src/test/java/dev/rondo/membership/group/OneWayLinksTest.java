@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes that hear others but are not heard, and nodes that are heard but hear nobody. */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT) // each test waits for timeouts, for about 20 s
+@Tag("slow")
 class OneWayLinksTest {
     private final LocalCluster cluster = new LocalCluster();
 

@@ -16,6 +16,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
 /** Random histories of a simulated cluster; see {@link SimulatedCluster} for what is checked at every step. */
+@net.jqwik.api.Tag("slow")
 class PlannerSimulationTest {
 
     @Property(tries = 12)

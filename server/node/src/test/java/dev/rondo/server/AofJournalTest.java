@@ -17,10 +17,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a cluster node keeps on disk, and what a server without a cluster finds there. */
+@Tag("slow")
 class AofJournalTest {
     @TempDir
     Path folder;

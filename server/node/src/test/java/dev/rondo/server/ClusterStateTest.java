@@ -22,6 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users, settings, functions and scripts on nodes that join, restart and are cut off. */
 @Timeout(180)
+@Tag("slow")
 class ClusterStateTest {
     private static final String LIBRARY = "#!lua name=l\nredis.register_function('f', function() return 7 end)";
     private static final Duration PATIENCE = Duration.ofMinutes(1);

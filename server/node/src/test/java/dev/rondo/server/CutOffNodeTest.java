@@ -10,10 +10,12 @@ import dev.rondo.server.resp.Ascii;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of three whole nodes in commit mode {@code replica} is cut off, and clients go on writing to it. */
+@Tag("slow")
 class CutOffNodeTest {
     private static final List<String> ELEMENTS =
             IntStream.range(0, 100).mapToObj(Integer::toString).toList();

@@ -11,9 +11,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A command through the gateway does not silently stop at one node, or begin again on the next. */
+@Tag("slow")
 class GatewayAsOneServerTest {
     private final GatewayCluster cluster = new GatewayCluster();
     private final WireClient client = cluster.connect();

@@ -28,11 +28,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each of two gateways answers for the whole cluster, or refuses. */
+@Tag("slow")
 class GatewayScopeTest {
     private static final String CALL = "return redis.call(unpack(ARGV))";
     private static final String ONE_NODE = "ERR This command would reach only one node";

@@ -25,11 +25,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.management.JMException;
 import javax.management.ObjectName;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is answered, or has gone, leaves nothing behind in the node. */
+@Tag("slow")
 class LeftoversTest {
     private static final int MANY = 300;
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");

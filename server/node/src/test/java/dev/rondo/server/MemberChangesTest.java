@@ -10,10 +10,12 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator can change about the members of a running cluster. */
+@Tag("slow")
 class MemberChangesTest {
     @TempDir
     Path folder;

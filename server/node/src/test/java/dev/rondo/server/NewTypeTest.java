@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -152,6 +153,7 @@ class NewTypeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"async", "replica", "raft"})
+    @Tag("slow")
     void aClusterMovesSavesAndReplicatesTheValuesBehindItsGateway(String mode) throws Exception {
         boolean isRaft = mode.equals("raft");
         int gateway = PlainNode.freePort();

@@ -20,9 +20,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes of commit mode {@code raft} come, go and fail, and the groups follow. */
+@Tag("slow")
 class RaftMembersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** One in each group. */

@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes with commit mode {@code raft}. */
+@Tag("slow")
 class RaftNodesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final long HOUR_MS = 3_600_000;

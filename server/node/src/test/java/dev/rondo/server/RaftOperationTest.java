@@ -22,12 +22,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What operators and clients can rely on in commit mode raft, besides the safety of their keys. */
+@Tag("slow")
 class RaftOperationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static LocalCluster cluster;

@@ -14,9 +14,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No command overtakes an earlier one for its slot that the client is told to repeat. */
+@Tag("slow")
 class RefusedPipelineTest {
     private static final Err REFUSED = new Err(CommitMode.LOG_FULL);
 

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Node 0 of three is away for a while, and keys change meanwhile. */
+@Tag("slow")
 class RestartTest {
     private static final int KEYS = 300;
     private static final int CHANGED = 12;

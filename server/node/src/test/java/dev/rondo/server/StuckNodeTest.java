@@ -23,11 +23,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes with a thread that stops while it holds the lock of a slot. Their heartbeats go on. */
+@Tag("slow")
 class StuckNodeTest {
     private static final List<String> KEYS =
             IntStream.range(0, 40).mapToObj(i -> "key" + i).toList();

@@ -21,12 +21,14 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The directive tls-cluster. These nodes have no port without TLS, and demand certificates. */
 @Timeout(120)
+@Tag("slow")
 class TlsBetweenNodesTest {
     private static final String SECRET = "5f1c0b7e9a3d48c6b2e7f0a19d84c35e";
     private static final Duration PATIENCE = Duration.ofSeconds(60);

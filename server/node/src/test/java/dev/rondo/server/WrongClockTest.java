@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole nodes in commit mode {@code raft} restart, and one of them has a wrong clock. */
+@Tag("slow")
 class WrongClockTest {
     private static final List<String> KEYS =
             IntStream.range(0, 64).mapToObj(i -> "{" + i + "}").toList();

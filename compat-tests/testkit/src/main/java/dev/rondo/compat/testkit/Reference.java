@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The servers that Rondo is compared with. They may be anywhere on the PATH, also behind another version. A test that
- * needs one has the tag "redis8" or "valkey", and {@code ./rondo test} leaves it out where the server is missing.
+ * needs one has the tag "redis8" or "valkey", and {@code ./rondo test all} leaves it out if the server is missing.
  */
 public enum Reference {
     /** It decides where the two differ. */

@@ -9,9 +9,11 @@ import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The harness on the real server: processes start, freeze, die and come back as the stories tell them to. */
+@Tag("redis")
 class ServerProcessIT {
     @Test
     void aKilledServerComesBackOnItsPortAndFolder() {

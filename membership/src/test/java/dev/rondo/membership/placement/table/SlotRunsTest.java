@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class SlotRunsTest {
@@ -43,6 +44,7 @@ final class SlotRunsTest {
     }
 
     @Test
+    @Tag("slow")
     void aPlanForRunsIsThePlanForSingleSlots() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
@@ -47,6 +48,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Backups of real nodes, with faults at chosen steps. */
 @Timeout(180)
+@Tag("slow")
 class BackupTest {
     private static final int KEYS = 300;
 

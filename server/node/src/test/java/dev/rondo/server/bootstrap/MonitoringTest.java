@@ -21,12 +21,14 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Asks nodes as Prometheus and Kubernetes do. */
 @Timeout(120)
+@Tag("slow")
 class MonitoringTest {
     private static final Path DASHBOARD = Path.of("../..", "examples", "monitoring", "grafana-dashboard.json");
     private static final Path ALERTS = Path.of("../..", "examples", "monitoring", "alerts.yml");

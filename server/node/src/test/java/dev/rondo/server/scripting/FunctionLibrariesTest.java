@@ -179,11 +179,24 @@ class FunctionLibrariesTest {
         assertEquals(List.of(), announced);
     }
 
-    /** Where the loop takes half a second or less this tests nothing. */
+    /** The first of ever longer loops that takes a client's FUNCTION LOAD too long on this machine. */
+    private byte[] libraryThatLoadsTooSlowly() {
+        for (long rounds = 1000; rounds < 1L << 34; rounds *= 2) {
+            byte[] code = Ascii.bytes(
+                    "#!lua name=a\nfor i = 1, " + rounds + " do end redis.register_function('f', function() end)");
+            try {
+                there.load(code, true);
+            } catch (ScriptException e) {
+                assertTrue(e.getMessage().contains("FUNCTION LOAD timeout"), e.getMessage());
+                return code;
+            }
+        }
+        throw new AssertionError("loading has no time limit");
+    }
+
     @Test
     void aSlowerNodeDoesNotLackWhatAnotherHasLoaded() {
-        byte[] slow = Ascii.bytes("#!lua name=a\nfor i = 1, 4e7 do end redis.register_function('f', function() end)");
-        here.take(new LibraryAnnouncement("a", 1, slow, true));
+        here.take(new LibraryAnnouncement("a", 1, libraryThatLoadsTooSlowly(), true));
         assertEquals(List.of("a"), names(here));
     }
 

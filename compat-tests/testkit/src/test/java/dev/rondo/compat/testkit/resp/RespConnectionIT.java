@@ -8,9 +8,11 @@ import dev.rondo.compat.testkit.ServerProcess;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The raw client against the real server: every RESP type arrives as what it is. */
+@Tag("redis")
 class RespConnectionIT {
     private static ServerProcess redis;
 

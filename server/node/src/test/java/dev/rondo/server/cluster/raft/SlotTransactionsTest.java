@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests over several slots and groups, with real Raft groups and real commands. */
+@Tag("slow")
 class SlotTransactionsTest {
     /** Each key has another group, and in the beginning another leader. */
     private static final String[] KEYS = {"a", "b", "c"};

@@ -10,9 +10,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CommitSimulationTest {
     private static final int SCHEDULES = Integer.getInteger("rondo.schedules", 100);
     private static final int ONLY = Integer.getInteger("rondo.schedule", 0);

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.cluster.table.ReplicationSimulation.Faults;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ReplicationSimulationTest {
     private static final int SCHEDULES = Integer.getInteger("rondo.schedules", 50);
     /** The only schedule to run; 0 = all schedules. */

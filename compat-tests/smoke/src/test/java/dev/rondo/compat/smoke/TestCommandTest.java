@@ -1,0 +1,217 @@
+package dev.rondo.compat.smoke;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.testkit.RepositoryRoot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ./rondo test} tells the truth about a run. A copy of its scripts runs with a script in place of Maven. */
+class TestCommandTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final List<String> SCRIPTS = List.of(
+            "rondo",
+            "compat-tests/dev",
+            "compat-tests/prerequisites.sh",
+            "compat-tests/suite.sh",
+            "compat-tests/summary.awk");
+    private static final String CORE_PASSES =
+            """
+            [INFO] Building Rondo core 0.1.0-SNAPSHOT                                [4/11]
+            [INFO] Tests run: 7, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 0.5 s -- in dev.rondo.server.SlotTest
+            [INFO] Tests run: 7, Failures: 0, Errors: 0, Skipped: 0
+            [INFO] Building Rondo node 0.1.0-SNAPSHOT                                [9/11]
+            """;
+
+    @TempDir
+    private Path clone;
+
+    private Path tools;
+
+    @BeforeEach
+    void copyTheScripts() throws IOException {
+        tools = Files.createDirectory(clone.resolve("tools"));
+        for (String script : SCRIPTS) {
+            Files.createDirectories(clone.resolve(script).getParent());
+            Files.copy(RepositoryRoot.find().resolve(script), clone.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        Files.createDirectory(clone.resolve("membership"));
+        Path tests = Files.createDirectories(clone.resolve("server/core/src/test/java/dev/rondo/server"));
+        Files.createFile(tests.resolve("SlotTest.java"));
+    }
+
+    @Test
+    void aRunThatPassesSaysWhatRanAndWhatDidNot() throws Exception {
+        mavenPrints(CORE_PASSES, 0);
+
+        assertContains(run(0), "Ran:\n      7  Rondo core\nNot run:\n", "./rondo test all", "7 passed, 0 failed");
+    }
+
+    @Test
+    void eachFailureHasItsMessageAndItsCommandAndNoSuccessIsShown() throws Exception {
+        mavenPrints(
+                CORE_PASSES
+                        + """
+                        no line end[ERROR] dev.rondo.server.TlsTest.works(String)[2] -- Time elapsed: 1 s <<< FAILURE!
+                        org.opentest4j.AssertionFailedError: expected: <1> but was: <2>
+                        \tat dev.rondo.server.TlsTest.works(TlsTest.java:7)
+                        [ERROR] dev.rondo.server.RelayTest -- Time elapsed: 0.1 s <<< ERROR!
+                        java.lang.IllegalStateException: no start
+                        [ERROR] Tests run: 5, Failures: 1, Errors: 1, Skipped: 0
+                        [INFO] Rondo node ......................................... SUCCESS [ 25.977 s]
+                        [INFO] BUILD SUCCESS
+                        """,
+                0);
+
+        String output = run(1, "-Drondo.commit-mode=raft");
+
+        assertContains(
+                output,
+                "repeat: ./rondo test TlsTest#works -Drondo.commit-mode=raft\n",
+                "expected: <1> but was: <2>\n  RelayTest\n",
+                "repeat: ./rondo test RelayTest -Drondo.commit-mode=raft\n",
+                "10 passed, 2 failed");
+        assertFalse((output + Files.readString(clone.resolve("target/test.log"))).contains("SUCCESS"), output);
+    }
+
+    @Test
+    void aJvmThatDiesFailsTheRunAlthoughMavenGoesOn() throws Exception {
+        mavenPrints(
+                CORE_PASSES
+                        + """
+                        [ERROR] ExecutionException The forked VM terminated without properly saying goodbye.
+                        [ERROR] Crashed tests:
+                        [ERROR] dev.rondo.server.RelayTest
+                        """,
+                0);
+
+        assertContains(run(1), "Rondo node: a JVM with tests has died", "./rondo test dev.rondo.server.RelayTest");
+    }
+
+    @Test
+    void anErrorOfTheCompilerFailsTheRunAndNamesTheModulesThatWereLeft() throws Exception {
+        mavenPrints(
+                CORE_PASSES
+                        + """
+                        [ERROR] /rondo/Relay.java:[6,1] reached end of file while parsing
+                        [INFO] Rondo command line ................................. SKIPPED
+                        """,
+                1);
+
+        assertContains(run(1), "Relay.java:[6,1] reached end", "Rondo command line, because Maven stopped before it.");
+    }
+
+    @Test
+    void aRunWithoutAnyTestFails() throws Exception {
+        mavenPrints("", 0);
+
+        assertContains(run(1, "SlotTest#misspelled"), "No test.");
+    }
+
+    @Test
+    void oneClassBuildsOnlyItsModuleAndThoseBelow() throws Exception {
+        mavenPrints(CORE_PASSES, 0);
+
+        run(0, "SlotTest");
+
+        assertContains(Files.readString(clone.resolve("arguments")), "-pl server/core -am ", "-Dtest=SlotTest test\n");
+    }
+
+    @Test
+    void anUnknownClassIsNamed() throws Exception {
+        mavenPrints(CORE_PASSES, 0);
+
+        assertContains(run(1, "SlotsTest"), "rondo: there is no test class SlotsTest.");
+    }
+
+    @Test
+    void aMissingMavenOrCompilerIsNamedWithWhatToInstall() throws Exception {
+        for (String tool : List.of("dirname", "readlink", "sed")) {
+            install(tool, "PATH=/usr/bin:/bin exec " + tool + " \"$@\"");
+        }
+        ProcessBuilder command = command();
+        command.environment().put("PATH", tools.toString());
+        assertContains(outputOf(command.start(), 1), "rondo: Maven is missing.", "apt-get install maven");
+
+        command.environment().remove("JAVA_HOME");
+        assertContains(outputOf(command.start(), 1), "rondo: Java is missing. Install a JDK");
+
+        install("java", "echo java.base@17.0.15");
+        assertContains(outputOf(command.start(), 1), "has no compiler. Install a JDK");
+    }
+
+    @Test
+    void aSignalEndsAllProcessesAlsoAFrozenOneWithoutAParent() throws Exception {
+        install("mvn", "(sleep 120 & kill -STOP $! && echo $! >pid) && mv pid frozen && exec sleep 120");
+        Process run = command().start();
+        await().atMost(PATIENCE).until(() -> Files.exists(clone.resolve("frozen")));
+        List<ProcessHandle> started = new ArrayList<>(run.descendants().toList());
+        long frozen = Long.parseLong(Files.readString(clone.resolve("frozen")).strip());
+        started.add(ProcessHandle.of(frozen).orElseThrow());
+        try {
+            run.destroy();
+
+            assertContains(outputOf(run, 130), "rondo: interrupted.");
+            // A process that has ended has no command, even if nobody has collected its exit code yet.
+            await().atMost(PATIENCE)
+                    .until(() -> started.stream()
+                            .allMatch(each -> each.info().command().isEmpty()));
+        } finally {
+            started.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    private void mavenPrints(String output, int exitCode) throws IOException {
+        Files.writeString(clone.resolve("printed"), output);
+        install("mvn", "echo \"$@\" >arguments; cat printed; printf '\\033[0m'; exit " + exitCode);
+    }
+
+    private void install(String tool, String script) throws IOException {
+        Path file = Files.writeString(tools.resolve(tool), "#!/bin/sh\n" + script + "\n");
+        assertTrue(file.toFile().setExecutable(true));
+    }
+
+    private String run(int exitCode, String... arguments) throws Exception {
+        return outputOf(command(arguments).start(), exitCode);
+    }
+
+    private ProcessBuilder command(String... arguments) {
+        ProcessBuilder command = new ProcessBuilder(clone.resolve("rondo").toString(), "test")
+                .redirectErrorStream(true)
+                .redirectOutput(clone.resolve("output").toFile());
+        command.command().addAll(List.of(arguments));
+        command.environment().clear();
+        command.environment().put("PATH", tools + ":" + System.getenv("PATH"));
+        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        return command;
+    }
+
+    private String outputOf(Process run, int exitCode) throws Exception {
+        try {
+            assertTrue(run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS), "it ends");
+            String output = Files.readString(clone.resolve("output"));
+            assertEquals(exitCode, run.exitValue(), output);
+            return output;
+        } finally {
+            run.destroy();
+        }
+    }
+
+    private static void assertContains(String output, String... parts) {
+        for (String part : parts) {
+            assertTrue(output.contains(part), () -> "no \"" + part + "\" in:\n" + output);
+        }
+    }
+}

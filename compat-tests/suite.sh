@@ -1,0 +1,161 @@
+# shellcheck shell=sh
+# "./rondo test": chooses the tests, runs them with Maven, and sums up. The script "dev" reads this file.
+
+log=$root/target/test.log
+job=
+
+# Ends all processes of the job, also frozen ones and those that have lost their parent. They get 10 s to clean up.
+end_job() {
+    [ -n "$job" ] || return 0
+    if kill -TERM "-$job" 2>/dev/null; then
+        kill -CONT "-$job" 2>/dev/null || true
+        tenths=0
+        while [ "$tenths" -lt 100 ] && grep -qsE "\) [^Z] [0-9]+ $job " /proc/[0-9]*/stat; do
+            sleep 0.1
+            tenths=$((tenths + 1))
+        done
+        kill -KILL "-$job" 2>/dev/null || true
+    fi
+    job=
+}
+
+interrupt() {
+    trap '' HUP INT TERM
+    end_job
+    echo "rondo: interrupted. All processes of the tests have ended. To go on, run the command again." >&2
+    exit 130
+}
+
+# Runs Maven as a process group of its own, adds its output to the log, and shows the progress.
+logged_maven() {
+    progress=$root/target/test.fifo
+    rm -f "$progress"
+    mkfifo "$progress"
+    # Maven's verdict is dropped. It is "success" also if tests fail, because it was told to go on with the next module.
+    sed -u -E '/^\[INFO\] BUILD (SUCCESS|FAILURE)$/d; /^\[INFO\] .* SUCCESS \[.*\]$/d' <"$progress" | tee -a "$log" |
+        sed -u -n -E 's/^\[INFO\] Building (Rondo.*) [0-9][^ ]* +\[[0-9]+\/[0-9]+\]$/\1/p
+            s/.*\] Tests run: .* Time elapsed: ([0-9]+).* s (<<< )?(FAILURE! )?-- in dev\.rondo\.(.*)/  \3\4, \1 s/p' &
+    trap interrupt HUP INT TERM
+    # shellcheck disable=SC2086
+    (cd "$root" && exec setsid mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") >"$progress" 2>&1 &
+    job=$!
+    status=0
+    wait "$job" || status=$?
+    end_job
+    wait
+    trap - HUP INT TERM
+    rm -f "$progress"
+    return "$status"
+}
+
+# Adds a line for summary.awk to the log. Maven's last line has no end.
+record() {
+    printf '\n[rondo] %s\n' "$*" >>"$log"
+}
+
+run_lint() {
+    if [ "$java_major" -gt 25 ]; then
+        record "not run: The format check and static analysis. They depend on the compiler, and need Java 17 to 25."
+        return 0
+    fi
+    echo "Checking the format, and analyzing the code..."
+    record "step: ./rondo lint"
+    if logged_maven -Plint test-compile >/dev/null; then
+        record "ran: the format check and static analysis"
+    else
+        record "failed"
+    fi
+}
+
+# Finds or installs what the tests with these tags need. Adds the others to $excluded, and records why.
+prepare() {
+    for tag in "$@"; do
+        missing=
+        "prepare_$tag"
+        [ -z "$missing" ] || {
+            excluded=$excluded,$tag
+            record "not run: $missing"
+        }
+    done
+}
+
+# Sets $files to the sources of a class: find_test_class [PACKAGE.]CLASS
+find_test_class() {
+    files=$(cd "$root" && find membership server compat-tests -name target -prune -o -name node_modules -prune -o \
+        -path "*/src/test/java*/$(echo "$1" | tr . /).java" -print)
+    case $1 in *Test | *IT) ;; *) files= ;; esac
+    [ -n "$files" ] || fail "there is no test class $1. Name a class such as SlotTest, or a tier: all, soak or coverage."
+}
+
+# Sets $goals to what builds and runs one class, and prepares what it needs: choose_class CLASS[#METHOD]
+choose_class() {
+    name=${1%%#*}
+    find_test_class "$name"
+    modules=$(echo "$files" | sed 's|/src/test/.*||' | sort -u | paste -s -d , -)
+    pattern=$(echo "$1" | sed 's/#/*#/') # the method may be in a nested class
+    goals="-pl $modules -am -Dsurefire.failIfNoSpecifiedTests=false"
+    case $name in
+        *Test) goals="$goals -Dtest=$pattern test" ;;
+        *) goals="$goals -Dtest=none -Dit.test=$pattern -Dfailsafe.failIfNoSpecifiedTests=false verify" ;;
+    esac
+    case $modules:$name in compat-tests/smoke:* | *Test) ;; *) prepare redis ;; esac
+    for tag in $optional_tags; do
+        ! has_tag "$tag" || prepare "$tag"
+    done
+    [ "$tier" = soak ] || ! has_tag soak || record "not run: Its soak tests. ./rondo test soak $name runs them."
+}
+
+has_tag() {
+    # shellcheck disable=SC2086
+    (cd "$root" && grep -qF "@Tag(\"$1\")" $files)
+}
+
+# Sets $goals to what builds and runs a tier, and prepares what it needs.
+choose_tier() {
+    # shellcheck disable=SC2086
+    case $tier in
+        '')
+            goals="-pl server/junit,compat-tests/smoke -am verify"
+            excluded=slow,redis
+            record "not run: The format check, static analysis, the slow cluster tests, and all that needs more than a" \
+                "JDK: Redis and Valkey, other clients, applications, the browser, packages. ./rondo test all runs them."
+            ;;
+        all)
+            goals=verify
+            prepare redis $optional_tags
+            record "not run: The soak tests. ./rondo test soak runs them."
+            run_lint
+            ;;
+        soak)
+            goals=verify
+            prepare redis $optional_tags
+            ;;
+        coverage)
+            goals="-Pcoverage -pl server/cli -am verify"
+            rm -f "$root/membership/target/jacoco.exec" "$root"/server/*/target/jacoco.exec
+            record "ran: JaCoCo. Its report is target/coverage/index.html"
+            ;;
+    esac
+}
+
+# run_tests [all|soak|coverage] [CLASS[#METHOD]] [FLAG OF MAVEN]...
+run_tests() {
+    require_maven
+    command -v setsid >/dev/null || fail "setsid is missing. The tests need Linux (Debian, Ubuntu: apt-get install util-linux)."
+    began=$(date +%s)
+    mkdir -p "$root/target"
+    : >"$log"
+    tier='' class='' excluded=none
+    case ${1:-} in all | soak | coverage) tier=$1 && shift ;; esac
+    case ${1:--} in -*) ;; *) class=$1 && shift ;; esac
+    if [ -n "$class" ]; then choose_class "$class"; else choose_tier; fi
+    repeat="./rondo test"
+    [ "$tier" != soak ] || { goals="-Psoak $goals" && repeat="$repeat soak"; }
+    # Maven would keep a jar that is only older than a source, and the launcher would then build it during a test.
+    case $goals in *verify) ! is_stale "$jar" membership server || rm -f "$jar" ;; esac
+    record "step: ./rondo test${tier:+ $tier}${class:+ $class}${*:+ $*}"
+    # shellcheck disable=SC2086
+    logged_maven -Dmaven.test.failure.ignore=true "-Dexcluded.tags=$excluded" "$@" $goals || record "failed"
+    awk -v repeat="$repeat" -v flags="${*:+ $*}" -v seconds="$(($(date +%s) - began))" -v log_file="$log" \
+        -f "$root/compat-tests/summary.awk" "$log"
+}

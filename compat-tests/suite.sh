@@ -95,7 +95,7 @@ choose_class() {
     pattern=$(echo "$1" | sed 's/#/*#/') # the method may be in a nested class
     goals="-pl $modules -am -Dsurefire.failIfNoSpecifiedTests=false"
     case $name in
-        *Test) goals="$goals -Dtest=$pattern test" ;;
+        *Test) goals="$goals -Dtest=$pattern package" ;;
         *) goals="$goals -Dtest=none -Dit.test=$pattern -Dfailsafe.failIfNoSpecifiedTests=false verify" ;;
     esac
     case $modules:$name in compat-tests/smoke:* | *Test) ;; *) prepare redis ;; esac
@@ -151,6 +151,7 @@ run_tests() {
     if [ -n "$class" ]; then choose_class "$class"; else choose_tier; fi
     repeat="./rondo test"
     [ "$tier" != soak ] || { goals="-Psoak $goals" && repeat="$repeat soak"; }
+    remove_outdated_classes
     # Maven would keep a jar that is only older than a source, and the launcher would then build it during a test.
     case $goals in *verify) ! is_stale "$jar" membership server || rm -f "$jar" ;; esac
     record "step: ./rondo test${tier:+ $tier}${class:+ $class}${*:+ $*}"

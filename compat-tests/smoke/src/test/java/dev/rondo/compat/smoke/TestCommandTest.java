@@ -10,10 +10,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,7 +128,32 @@ class TestCommandTest {
 
         run(0, "SlotTest");
 
-        assertContains(Files.readString(clone.resolve("arguments")), "-pl server/core -am ", "-Dtest=SlotTest test\n");
+        assertContains(Files.readString(clone.resolve("arguments")), "-pl server/core -am ", "-Dtest=SlotTest ");
+    }
+
+    @Test
+    void aModuleIsCompiledAgainIfAnEarlierRunHasCompiledOneThatItUses() throws Exception {
+        mavenPrints(CORE_PASSES, 0);
+        Path types = compiled("types", "core", 1000);
+        Path lua = compiled("lua", "lua", 1000);
+        Path core = compiled("core", "core", 2000);
+        Path modules = compiled("modules", "core", 3000);
+
+        run(0, "SlotTest");
+
+        assertEquals(
+                List.of(lua, core, modules),
+                Stream.of(types, lua, core, modules).filter(Files::exists).toList());
+    }
+
+    /** Makes a module look as Maven leaves it. Returns the folder of its classes. */
+    private Path compiled(String name, String used, long atSecond) throws IOException {
+        Path module = clone.resolve("server").resolve(name);
+        Path status = module.resolve("target/maven-status/maven-compiler-plugin/compile/default-compile");
+        Path list = Files.createFile(Files.createDirectories(status).resolve("createdFiles.lst"));
+        Files.setLastModifiedTime(list, FileTime.from(atSecond, TimeUnit.SECONDS));
+        Files.writeString(module.resolve("pom.xml"), "<artifactId>rondo-" + used + "</artifactId>\n");
+        return Files.createDirectory(module.resolve("target/classes"));
     }
 
     @Test

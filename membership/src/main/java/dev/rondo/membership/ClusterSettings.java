@@ -38,7 +38,7 @@ public record ClusterSettings(SortedMap<String, Value> values) {
     /** The directive for the seconds during which a node that is away keeps its places. */
     public static final String AWAY_TIMEOUT = "away-timeout";
 
-    /** The entry for the {@link ClusterVersion}. It is no directive. Older releases pass it on like one. */
+    /** The entry for the {@link ClusterVersion}. It is no directive. */
     public static final String VERSION = "cluster-version";
 
     /** The directive that is {@code no} in a replicated server. The settings of a sharded cluster lack it. */
@@ -79,9 +79,9 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return texts;
     }
 
-    /** The version of the cluster. Releases that know only the first version name none. */
+    /** The version of the cluster. The settings of a node name none until it has joined one. */
     public ClusterVersion version() {
-        return new ClusterVersion(number(VERSION, ClusterVersion.V1.number()));
+        return new ClusterVersion(number(VERSION, ClusterVersion.CURRENT.number()));
     }
 
     /** A copy with another version of the cluster. */

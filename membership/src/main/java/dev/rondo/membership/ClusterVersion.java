@@ -7,15 +7,11 @@ package dev.rondo.membership;
  * <p>Nodes learn of a new version at slightly different times. So a node always reads all formats that it knows.
  */
 public record ClusterVersion(int number) implements Comparable<ClusterVersion> {
-    public static final ClusterVersion V1 = new ClusterVersion(1);
-    public static final ClusterVersion V2 = new ClusterVersion(2);
-    public static final ClusterVersion V3 = new ClusterVersion(3);
-
-    /** The oldest version that this release supports. */
-    public static final ClusterVersion OLDEST = V1;
-
-    /** The newest version that this release supports. */
-    public static final ClusterVersion NEWEST = V3;
+    /**
+     * The only version of this release. The lower numbers belong to development builds, whose nodes and data folders
+     * are refused.
+     */
+    public static final ClusterVersion CURRENT = new ClusterVersion(4);
 
     /** Whether this version includes the formats that came with the other one. */
     public boolean allows(ClusterVersion other) {

@@ -127,7 +127,8 @@ final class Bus implements AutoCloseable {
         brokenLinks = transport.brokenLinks();
         controlSender = new ControlSender(channel::send, "rondo-bus-" + config.busPort());
         channel.setName(self.id().hex());
-        channel.addAddressGenerator(() -> BusAddress.create(self));
+        channel.addAddressGenerator(
+                () -> BusAddress.create(self, config.security().versions().newest()));
         channel.setReceiver(new Inlet());
         discovery = channel.getProtocolStack().findProtocol(SeedDiscovery.class);
         sockets = new BusSocketFactory(config, discovery, transport::suspect);

@@ -16,29 +16,26 @@ import org.jspecify.annotations.Nullable;
 final class BusAddress {
 
     private static final byte[] KEY = {'r'};
-    private static final byte[] VERSION_KEY = {'v'};
-    private static final int SIZE_BYTES = NodeId.SIZE_BYTES + Long.BYTES;
+    private static final int VERSION_OFFSET = NodeId.SIZE_BYTES + Long.BYTES;
+    private static final int SIZE_BYTES = VERSION_OFFSET + Integer.BYTES;
 
     private BusAddress() {}
 
-    /** Creates a new address that carries this identity. */
-    static Address create(Identity identity) {
+    /** Creates a new address that carries this identity, and the newest version that the node supports. */
+    static Address create(Identity identity, ClusterVersion supported) {
         String hex = identity.id().hex();
         byte[] bytes = ByteBuffer.allocate(SIZE_BYTES)
                 .put(HexFormat.of().parseHex(hex))
                 .putLong(identity.incarnation())
+                .putInt(supported.number())
                 .array();
-        return ExtendedUUID.randomUUID(hex)
-                .put(KEY, bytes)
-                .put(VERSION_KEY, new byte[] {(byte) ClusterVersion.NEWEST.number()});
+        return ExtendedUUID.randomUUID(hex).put(KEY, bytes);
     }
 
-    /** The newest version that the node supports. Releases that know only the first version name none. */
+    /** The newest version that the node supports. The address must have an {@link #identity}. */
     static ClusterVersion supportedVersion(Address address) {
-        byte[] bytes = address instanceof ExtendedUUID extended ? extended.get(VERSION_KEY) : null;
-        return bytes == null || bytes.length != 1
-                ? ClusterVersion.V1
-                : new ClusterVersion(Byte.toUnsignedInt(bytes[0]));
+        return new ClusterVersion(
+                ByteBuffer.wrap(((ExtendedUUID) address).get(KEY)).getInt(VERSION_OFFSET));
     }
 
     /** The identity in an address; null when it is not the address of a Rondo node. */

@@ -2,7 +2,6 @@ package dev.rondo.membership.group;
 
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
-import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
@@ -143,20 +142,12 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Asks another member to hand over its slots and to stop. A member that is away is gone with the next table.
+     * Removes a member that is away with the next table.
      *
-     * @return false if the member is neither in the view nor away
+     * @return false if the member is not away
      */
-    public boolean askToLeave(NodeId node) {
-        Identity life = bus.life(node);
-        if (membership.isClosed()) {
-            return false;
-        }
-        if (life == null) {
-            return membership.dismiss(node);
-        }
-        bus.post(life, ControlCodec.leaveRequest());
-        return true;
+    public boolean dismiss(NodeId node) {
+        return !membership.isClosed() && !isInView(node) && membership.dismiss(node);
     }
 
     /** Puts a directive's value into the next slot tables, unless a later version is known. */

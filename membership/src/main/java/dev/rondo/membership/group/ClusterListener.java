@@ -2,7 +2,6 @@ package dev.rondo.membership.group;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
@@ -67,7 +66,4 @@ public interface ClusterListener {
      * @param trueAtNs the time, by {@link System#nanoTime}, at which this was true
      */
     void standingClear(long trueAtNs);
-
-    /** Called when an operator asks this node, through another one, to hand over its slots and to stop. */
-    void askedToLeave(NodeId through);
 }

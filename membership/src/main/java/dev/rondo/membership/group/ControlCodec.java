@@ -5,7 +5,6 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.proto.ControlProtos;
 import dev.rondo.membership.proto.ControlProtos.ConditionNotice;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
-import dev.rondo.membership.proto.ControlProtos.LeaveRequest;
 import dev.rondo.membership.proto.ControlProtos.MembershipQuery;
 import dev.rondo.membership.proto.ControlProtos.ReportRequest;
 import java.io.IOException;
@@ -71,12 +70,6 @@ final class ControlCodec {
 
     static ControlMessage refusal(String sentence) {
         return ControlMessage.newBuilder().setRefusal(sentence).build();
-    }
-
-    static ControlMessage leaveRequest() {
-        return ControlMessage.newBuilder()
-                .setLeaveRequest(LeaveRequest.getDefaultInstance())
-                .build();
     }
 
     static ControlMessage membershipQuery(long askedAtNs, long newestEpoch) {

@@ -29,7 +29,6 @@ final class ControlInbox implements Bus.Listener {
     private final AtomicReference<@Nullable SlotTable> table = new AtomicReference<>();
     private final AtomicReference<@Nullable String> refusal = new AtomicReference<>();
     private final AtomicReference<@Nullable Question> question = new AtomicReference<>();
-    private final AtomicReference<@Nullable Identity> farewell = new AtomicReference<>();
     private final Map<Identity, ControlCodec.Report> reports = new ConcurrentHashMap<>();
     private final Map<Identity, Boolean> closedSockets = new ConcurrentHashMap<>();
 
@@ -67,7 +66,6 @@ final class ControlInbox implements Bus.Listener {
                         from, ControlCodec.readReport(message.getReport()), (a, b) -> b.number() > a.number() ? b : a);
             case REPORT_REQUEST -> question.set(new Question(from, message.getReportRequest()));
             case REFUSAL -> refusal.set(message.getRefusal());
-            case LEAVE_REQUEST -> farewell.set(from);
             case MEMBERSHIP_QUERY -> membershipCheck.asked(from, message.getMembershipQuery());
             case MEMBERSHIP_STATUS -> {
                 ControlCodec.MembershipStatus status = ControlCodec.readMembershipStatus(message.getMembershipStatus());
@@ -114,10 +112,6 @@ final class ControlInbox implements Bus.Listener {
     /** Keeps a question for later, unless a newer one has arrived. */
     void putBack(Question early) {
         question.compareAndSet(null, early);
-    }
-
-    @Nullable Identity takeFarewell() {
-        return farewell.getAndSet(null);
     }
 
     Map<Identity, ControlCodec.Report> takeReports() {

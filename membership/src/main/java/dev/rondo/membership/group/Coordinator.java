@@ -263,8 +263,12 @@ final class Coordinator {
         admitted.removeIf(report -> isRefused(report, ids.isForeign(report) ? ClusterIds.REFUSAL : null, refuse));
         // A silent member of the other cluster may have such data, too. It keeps that while no table names it.
         admitted.removeIf(report -> ids.isLoser(report) && !answered.contains(Identity.of(report.member())));
-        VersionChoice version =
-                new VersionChoice(admitted, newest, ids, node -> supported.getOrDefault(node, ClusterVersion.NEWEST));
+        VersionChoice version = new VersionChoice(
+                admitted,
+                newest,
+                ids,
+                node -> supported.getOrDefault(
+                        node, config.security().versions().newest()));
         admitted.removeIf(report -> isRefused(report, version.refusal(report), refuse));
         ClusterSettings settings = version.applyTo(ClusterSettings.agreed(
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList()));

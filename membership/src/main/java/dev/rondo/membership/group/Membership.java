@@ -331,7 +331,6 @@ final class Membership implements AutoCloseable {
         takeTable();
         takeReports();
         takeRefusal();
-        takeFarewell();
         long inquiryNs = inquire();
         report();
         long waitNs = Math.min(suspectedNs, Math.min(inquiryNs, coordinate()));
@@ -494,16 +493,6 @@ final class Membership implements AutoCloseable {
         if (!refusedOnce) {
             refusedOnce = true;
             listener.refused(sentence);
-        }
-    }
-
-    private void takeFarewell() {
-        Identity through = inbox.takeFarewell();
-        if (through != null) {
-            if (state == MemberState.STOPPING) {
-                setState(MemberState.LEAVING);
-            }
-            listener.askedToLeave(through.id());
         }
     }
 

@@ -33,8 +33,8 @@ final class VersionChoice {
         ClusterVersion common = reports.stream()
                 .map(report -> supported.apply(Identity.of(report.member())))
                 .min(Comparator.naturalOrder())
-                .orElse(ClusterVersion.OLDEST);
-        List<ClusterVersion> versions = new ArrayList<>(List.of(ClusterVersion.OLDEST));
+                .orElse(ClusterVersion.CURRENT);
+        List<ClusterVersion> versions = new ArrayList<>(List.of(ClusterVersion.CURRENT));
         if (newest.epoch() == 0 && reports.stream().allMatch(VersionChoice::isFirstStart)) {
             versions.add(common);
         } else if (newest.clusterId() == ids.winner()) {
@@ -54,7 +54,7 @@ final class VersionChoice {
     }
 
     ClusterSettings applyTo(ClusterSettings settings) {
-        return settings.version().equals(chosen) ? settings : settings.withVersion(chosen);
+        return settings.withVersion(chosen);
     }
 
     /** Why a node can't be a member; null if it can. */

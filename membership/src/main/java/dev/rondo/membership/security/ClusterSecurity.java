@@ -1,7 +1,6 @@
 package dev.rondo.membership.security;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.proto.Hello;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -83,9 +82,9 @@ public final class ClusterSecurity {
         return new ClusterSecurity(clusterName, false, secret);
     }
 
-    /** A copy that also refuses the releases that don't support the present version of the cluster. */
-    public ClusterSecurity requiring(Supplier<ClusterVersion> version) {
-        return new ClusterSecurity(this, () -> ProtocolVersions.from(version.get()), raftCluster, isUnsharded);
+    /** A copy that refuses the nodes without one of these versions. The lowest one rises when an upgrade ends. */
+    public ClusterSecurity speaking(Supplier<ProtocolVersions> present) {
+        return new ClusterSecurity(this, present, raftCluster, isUnsharded);
     }
 
     /** A copy that also refuses the nodes of other Raft clusters. The id is 0 while this node belongs to none. */
@@ -106,6 +105,11 @@ public final class ClusterSecurity {
 
     public String clusterName() {
         return clusterName;
+    }
+
+    /** The versions that this node speaks now. */
+    public ProtocolVersions versions() {
+        return versions.get();
     }
 
     /** The first message of a caller. */

@@ -2,15 +2,24 @@ package dev.rondo.membership.security;
 
 import dev.rondo.membership.ClusterVersion;
 
-/** The versions of the protocol between nodes that a node speaks, from {@code lowest} to {@code highest}. */
+/** The {@link ClusterVersion cluster versions} that a node supports, from {@code lowest} to {@code highest}. */
 public record ProtocolVersions(int lowest, int highest) {
 
-    /** The versions of this release. A new field that older nodes may ignore needs no new version. */
-    public static final ProtocolVersions SUPPORTED = from(ClusterVersion.OLDEST);
+    /** The versions of this release. */
+    public static final ProtocolVersions SUPPORTED =
+            new ProtocolVersions(ClusterVersion.CURRENT.number(), ClusterVersion.CURRENT.number());
 
-    /** The versions of this release in a cluster of the given version. */
-    static ProtocolVersions from(ClusterVersion version) {
-        return new ProtocolVersions(version.number(), ClusterVersion.NEWEST.number());
+    public ClusterVersion oldest() {
+        return new ClusterVersion(lowest);
+    }
+
+    public ClusterVersion newest() {
+        return new ClusterVersion(highest);
+    }
+
+    /** The versions that remain in a cluster of the given version. */
+    public ProtocolVersions from(ClusterVersion version) {
+        return new ProtocolVersions(version.number(), highest);
     }
 
     int highestSharedWith(ProtocolVersions peer) throws IncompatiblePeerException {

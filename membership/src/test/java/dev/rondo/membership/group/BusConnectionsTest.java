@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.rondo.membership.proto.Hello;
 import dev.rondo.membership.security.HelloCodec;
+import dev.rondo.membership.security.ProtocolVersions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -198,7 +199,8 @@ class BusConnectionsTest extends BusFixture {
             BusConfig config = LocalCluster.config(ports.freeBusPort(), List.of(seed));
 
             assertEquals(
-                    "the node at " + seed + " speaks cluster protocol versions 7 to 8 and this one versions 1 to 3;"
+                    "the node at " + seed + " speaks cluster protocol versions 7 to 8 and this one "
+                            + ProtocolVersions.SUPPORTED + ";"
                             + " nodes of one cluster need releases with a version in common",
                     assertThrows(IOException.class, () -> start(config)).getMessage());
         }

@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
@@ -104,7 +105,7 @@ abstract class BusFixture {
 
     static Message unreliable(byte[] content) {
         return new BytesMessage(null, content)
-                .setSrc(BusAddress.create(ghost(9)))
+                .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT))
                 .setFlag(Message.Flag.NO_RELIABILITY, Message.Flag.OOB);
     }
 

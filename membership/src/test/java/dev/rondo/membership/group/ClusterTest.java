@@ -179,13 +179,12 @@ class ClusterTest {
     }
 
     @Test
-    void aNodeIsToldThroughAnotherThatItIsToLeave() throws IOException {
+    void onlyANodeThatIsAwayCanBeDismissed() throws IOException {
         List<FakeServer> servers = cluster.startNodes(2);
         eventually(() -> cluster.isSettled(servers, 1));
 
-        assertTrue(servers.get(0).cluster().askToLeave(servers.get(1).id()));
-        eventually(() -> servers.get(1).farewells.contains(servers.get(0).id()));
-        assertFalse(servers.get(0).cluster().askToLeave(Samples.member(9).id()), "unknown here");
+        assertFalse(servers.get(0).cluster().dismiss(servers.get(1).id()), "it is in the view");
+        assertFalse(servers.get(0).cluster().dismiss(Samples.member(9).id()), "unknown here");
     }
 
     @Test

@@ -2,6 +2,8 @@ package dev.rondo.membership.group;
 
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.Samples;
@@ -50,7 +52,7 @@ abstract class CoordinatorFixture {
         for (int slot = 0; slot < SlotTable.SLOTS; slot++) {
             builder.owners(slot, placement.owners(slot));
         }
-        return builder.build();
+        return builder.build().with(ClusterSettings.NONE.withVersion(ClusterVersion.CURRENT));
     }
 
     static SlotTable published(Coordinator.Step step) {

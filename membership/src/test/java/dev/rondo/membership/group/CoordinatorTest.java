@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.Samples;
@@ -488,7 +489,7 @@ class CoordinatorTest extends CoordinatorFixture {
 
     @Test
     void theTableOfARefusedNodeChangesNothing() {
-        SlotTable own = ownedBy(5, 100, a).with(settingOfReplicas("1"));
+        SlotTable own = ownedBy(5, 100, a).with(settingOfReplicas("1").withVersion(ClusterVersion.CURRENT));
         Coordinator coordinator = coordinator(alone(), own);
         coordinator.lead(1, both, 0);
         answerRunning(coordinator, a, own, new BitSet());

@@ -57,7 +57,6 @@ final class LocalCluster implements AutoCloseable {
         final SimulatedCluster.Node node;
         final Queue<String> refusals = new ConcurrentLinkedQueue<>();
         final AtomicInteger doubtsEnded = new AtomicInteger();
-        final Queue<NodeId> farewells = new ConcurrentLinkedQueue<>();
         /** So many of the next calls fail, before they have done anything. */
         final AtomicInteger failuresToCome = new AtomicInteger();
 
@@ -141,11 +140,6 @@ final class LocalCluster implements AutoCloseable {
         @Override
         public void standingClear(long trueAtNs) {
             doubtsEnded.incrementAndGet();
-        }
-
-        @Override
-        public void askedToLeave(NodeId through) {
-            farewells.add(through);
         }
     }
 

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.proto.Hello;
 import dev.rondo.membership.security.ClusterSecurity;
 import java.io.IOException;
@@ -75,10 +76,10 @@ class UntrustedPeersTest extends BusFixture {
     void aForgedJoinBringsNobodyIn() throws Exception {
         Node node = start(SECRET);
         try (Intruder intruder = forger(node, ports.freeBusPort())) {
-            intruder.say(request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(7))));
+            intruder.say(request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(7), ClusterVersion.CURRENT)));
             intruder.awaitHangup();
         }
-        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8)));
+        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8), ClusterVersion.CURRENT));
         requestWithTheSecret(node, join, () -> node.everSeen.contains(ghost(8).id()));
         assertFalse(node.everSeen.contains(ghost(7).id()));
     }
@@ -93,7 +94,7 @@ class UntrustedPeersTest extends BusFixture {
             intruder.say(farewell);
             intruder.awaitHangup();
         }
-        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8)));
+        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8), ClusterVersion.CURRENT));
         requestWithTheSecret(node, join, () -> node.everSeen.contains(ghost(8).id()));
         assertTrue(node.members.contains(other.identity));
 
@@ -214,11 +215,14 @@ class UntrustedPeersTest extends BusFixture {
     void noJavaObjectIsMadeOfWhatComesWithoutASecretEither() throws Exception {
         Node node = start(OPEN);
         Tripwire.touched = false;
-        sayWithTheSecret(node, OPEN, new ObjectMessage(null, new Tripwire()).setSrc(BusAddress.create(ghost(9))));
+        sayWithTheSecret(
+                node,
+                OPEN,
+                new ObjectMessage(null, new Tripwire()).setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT)));
         assertFalse(Tripwire.touched);
 
         Message again = new BytesMessage(new IpAddress("127.0.0.1", node.port), new Tripwire())
-                .setSrc(BusAddress.create(ghost(9)))
+                .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT))
                 .putHeader(UNICAST, UnicastHeader.createXmitReqHeader());
         sayWithTheSecret(node, OPEN, again);
         assertFalse(Tripwire.touched);

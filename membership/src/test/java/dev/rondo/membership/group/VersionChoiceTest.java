@@ -1,7 +1,5 @@
 package dev.rondo.membership.group;
 
-import static dev.rondo.membership.ClusterVersion.V1;
-import static dev.rondo.membership.ClusterVersion.V2;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.ClusterSettings;
@@ -20,6 +18,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class VersionChoiceTest {
+    private static final ClusterVersion OLD = ClusterVersion.CURRENT;
+    private static final ClusterVersion NEXT = new ClusterVersion(OLD.number() + 1);
     private static final long NO_CLUSTER = 0;
     private static final long OURS = 7;
     private static final long ANOTHER = 9;
@@ -29,43 +29,43 @@ class VersionChoiceTest {
 
     @Test
     void aNewClusterHasTheNewestVersionThatAllFoundersSupport() {
-        node(V2, null, NO_CLUSTER);
-        assertChoice(V2);
-        node(V1, null, NO_CLUSTER);
-        assertChoice(V1);
+        node(NEXT, null, NO_CLUSTER);
+        assertChoice(NEXT);
+        node(OLD, null, NO_CLUSTER);
+        assertChoice(OLD);
     }
 
     @Test
     void aRestartOfAllNodesFinishesNoUpgrade() {
-        node(V2, V1, NO_CLUSTER);
-        node(V2, null, NO_CLUSTER);
-        assertChoice(V1);
+        node(NEXT, OLD, NO_CLUSTER);
+        node(NEXT, null, NO_CLUSTER);
+        assertChoice(OLD);
     }
 
     @Test
     void oneFolderIsEnoughToRememberAFinishedUpgrade() {
-        node(V2, V1, NO_CLUSTER);
-        node(V2, V2, NO_CLUSTER);
-        assertChoice(V2);
+        node(NEXT, OLD, NO_CLUSTER);
+        node(NEXT, NEXT, NO_CLUSTER);
+        assertChoice(NEXT);
     }
 
     @Test
     void anOlderReleaseThatJoinsDuringTheFinishIsRefused() {
-        node(V2, V2, OURS);
-        assertChoice(V2, node(V1, null, NO_CLUSTER));
+        node(NEXT, NEXT, OURS);
+        assertChoice(NEXT, node(OLD, null, NO_CLUSTER));
     }
 
     @Test
     void aNodeOfAnotherClusterFinishesNoUpgrade() {
-        node(V2, V1, OURS);
-        node(V2, V1, OURS);
-        assertChoice(V1, node(V2, V2, ANOTHER));
+        node(NEXT, OLD, OURS);
+        node(NEXT, OLD, OURS);
+        assertChoice(OLD, node(NEXT, NEXT, ANOTHER));
     }
 
     @Test
     void aNewerFolderDrivesNoOlderReleaseOut() {
-        node(V1, null, OURS);
-        assertChoice(V1, node(V2, V2, NO_CLUSTER));
+        node(OLD, null, OURS);
+        assertChoice(OLD, node(NEXT, NEXT, NO_CLUSTER));
     }
 
     private SlotReport node(ClusterVersion supports, @Nullable ClusterVersion reported, long cluster) {

@@ -112,7 +112,7 @@ class ClusterSecurityTest {
                 "belongs to the cluster 'a?b' and this one to 'rondo'; nodes of one cluster need the same cluster-name",
                 refusal(OPEN, ClusterSecurity.of("a\nb").hello()));
         assertEquals(
-                "speaks cluster protocol versions 7 to 8 and this one versions 1 to 3;"
+                "speaks cluster protocol versions 7 to 8 and this one " + ProtocolVersions.SUPPORTED + ";"
                         + " nodes of one cluster need releases with a version in common",
                 refusal(
                         NEW,
@@ -124,15 +124,22 @@ class ClusterSecurityTest {
 
     @Test
     void anOlderReleaseIsRefusedOnlyAfterTheUpgradeIsFinished() throws IOException {
-        AtomicReference<ClusterVersion> version = new AtomicReference<>(ClusterVersion.V1);
-        ClusterSecurity node = OPEN.requiring(version::get);
-        Hello older = OPEN.hello().toBuilder().setHighestVersion(1).build();
+        AtomicReference<ProtocolVersions> versions = new AtomicReference<>(new ProtocolVersions(7, 8));
+        ClusterSecurity node = OPEN.speaking(versions::get);
+        Hello older = OPEN.speaking(() -> new ProtocolVersions(7, 7)).hello();
+        Hello behind = node.hello();
         node.agreeWith(older);
 
-        version.set(ClusterVersion.V2);
-        assertTrue(refusal(node, older).startsWith("speaks cluster protocol version 1 and this one versions 2 to 3;"));
-        assertEquals(2, node.answerTo(older).getLowestVersion());
-        node.agreeWith(OPEN.hello());
+        versions.set(versions.get().from(new ClusterVersion(8)));
+        assertTrue(refusal(node, older).startsWith("speaks cluster protocol version 7 and this one version 8;"));
+        assertEquals(8, node.answerTo(older).getLowestVersion());
+        node.agreeWith(behind);
+    }
+
+    @Test
+    void aDevelopmentBuildIsRefused() {
+        Hello older = OPEN.speaking(() -> new ProtocolVersions(1, 3)).hello();
+        assertTrue(refusal(OPEN, older).startsWith("speaks cluster protocol versions 1 to 3 and this one"));
     }
 
     @Test

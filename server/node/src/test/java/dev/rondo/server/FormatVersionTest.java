@@ -116,11 +116,10 @@ class FormatVersionTest {
         StartException refusal = assertThrows(
                 StartException.class, () -> PlainNode.on(folder, directives).close(), file.toString());
         Path named = label.group(1).equals("wal") ? file.getParent() : file;
-        assertEquals(
-                named + " has format version " + next + ", but this release reads only "
-                        + (next == 2 ? "version 1" : "versions 1 to " + (next - 1))
-                        + "; start the release that wrote it",
-                refusal.getMessage());
+        String difference = label.group(1).equals("node-id")
+                ? folder + " has cluster version " + next + ", but this build supports only version " + (next - 1)
+                : named + " has format version " + next + ", but this release reads only version " + (next - 1);
+        assertEquals(difference + "; start the release that wrote it", refusal.getMessage());
         assertArrayEquals(newer, Files.readAllBytes(file), file + " has changed");
 
         Files.writeString(file, content, ISO_8859_1);

@@ -79,6 +79,11 @@ final class RestartingNodes implements AutoCloseable {
         }
     }
 
+    /** Stops a node as SIGTERM does. */
+    void stop(int number) {
+        running.remove(number).close();
+    }
+
     RondoServer node(int number) {
         return running.get(number);
     }

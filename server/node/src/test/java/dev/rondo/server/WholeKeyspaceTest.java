@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
@@ -143,11 +142,6 @@ class WholeKeyspaceTest {
         @Override
         public void standingClear(long trueAtNs) {
             node.standingClear(trueAtNs);
-        }
-
-        @Override
-        public void askedToLeave(NodeId through) {
-            node.askedToLeave(through);
         }
     }
 }

@@ -2,7 +2,6 @@ package dev.rondo.compat.chaos;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
@@ -103,11 +102,6 @@ public final class BrokenNode {
         @Override
         public void standingClear(long trueAtNs) {
             whole.standingClear(trueAtNs);
-        }
-
-        @Override
-        public void askedToLeave(NodeId through) {
-            whole.askedToLeave(through);
         }
     }
 }

@@ -27,7 +27,7 @@ public record MemoryReport(
         SlotSizes slotSizes,
         BitSet refused) {
 
-    /** For a member that is silent or runs an older release. The planner assumes that it has room. */
+    /** For a member that is silent. The planner assumes that it has room. */
     public static final MemoryReport UNKNOWN = new MemoryReport(0, 0, 0, 0, 0, false, SlotSizes.EMPTY, new BitSet());
 
     /** A change by this part of the limit between two reports is a jump. */

@@ -14,7 +14,7 @@ import java.util.List;
  * @param places the nodes of each slot, primary first
  */
 public record Placement(List<Share> shares, SlotMap<List<NodeId>> places) {
-    /** No slot has a place. Tables of commit mode {@code raft} and of older releases have this placement. */
+    /** No slot has a place. Tables of commit mode {@code raft} have this placement. */
     public static final Placement NONE = new Placement(List.of(), SlotMap.all(List.of()));
 
     /**

@@ -90,6 +90,7 @@ public final class Rondo {
 
     /** Creates a node that has the process for itself. {@code startNs} is when its start began. */
     public static NodeLifecycle prepare(Config config, long startNs) throws StartException {
+        NodeLifecycle.checkFolderVersion(config, TestHooks.NONE); // the log file can be in the folder
         LogFile.open(config);
         // Both apply to the whole process: no client with TLS may keep a core busy with further handshakes, and a
         // thread of a library must not end without a log entry.

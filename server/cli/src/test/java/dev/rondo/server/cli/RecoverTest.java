@@ -5,18 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.OlderFolders;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.RondoServer;
+import dev.rondo.server.SampleFolders;
 import dev.rondo.server.WireClient;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,11 +26,23 @@ import picocli.CommandLine;
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class RecoverTest {
     @TempDir
+    static Path samples;
+
+    @TempDir
     Path folder;
 
+    @BeforeAll
+    static void writeSamples() {
+        SampleFolders.write(samples);
+    }
+
     @BeforeEach
-    void unpack() throws IOException {
-        OlderFolders.unpack("raft", folder);
+    void copySamples() throws IOException {
+        try (Stream<Path> files = Files.walk(samples)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, folder.resolve(samples.relativize(file)));
+            }
+        }
     }
 
     @Test
@@ -47,7 +59,7 @@ class RecoverTest {
 
         try (RondoServer node = PlainNode.on(folder.resolve("new"), PlainNode.clusterOfOne("commit-mode", "raft"));
                 WireClient client = WireClient.to(node.port())) {
-            OlderFolders.assertData(client::call);
+            SampleFolders.assertData(client::call);
             assertEquals(2L, client.call("INCR", "key:1"));
             recover(1, "new --to-dir other", "a node runs on");
         }
@@ -58,7 +70,7 @@ class RecoverTest {
         recover(0, "node0 node2 --to-file new/dump.rdb", "No acknowledged write is missing");
         try (RondoServer node = PlainNode.on(folder.resolve("new"));
                 WireClient client = WireClient.to(node.port())) {
-            OlderFolders.assertData(client::call);
+            SampleFolders.assertData(client::call);
         }
     }
 
@@ -93,9 +105,10 @@ class RecoverTest {
     }
 
     @Test
-    void otherFoldersGetTheAdviceThatFitsThem() throws IOException {
-        OlderFolders.unpack("async", folder.resolve("async"));
-        OlderFolders.unpack("plain", folder.resolve("plain"));
+    void otherFoldersGetTheAdviceThatFitsThem() throws Exception {
+        PlainNode.on(folder.resolve("async/node0"), PlainNode.clusterOfOne("appendonly", "yes"))
+                .close();
+        PlainNode.on(folder.resolve("plain/node0"), "appendonly", "yes").close();
         recover(1, "async/node0 --to-dir new", "Its mode needs no majority");
         recover(1, "plain/node0 --to-dir new", "rondo import");
         recover(1, "node0/raft --to-dir new", "name the folder that the node had as its dir");
@@ -125,14 +138,7 @@ class RecoverTest {
         }
     }
 
-    /** The size and the time of the last change of each file and folder. */
     private Map<Path, String> contentOf(String subfolder) throws IOException {
-        Map<Path, String> content = new HashMap<>();
-        try (Stream<Path> files = Files.walk(folder.resolve(subfolder))) {
-            for (Path file : files.toList()) {
-                content.put(file, Files.size(file) + " " + Files.getLastModifiedTime(file));
-            }
-        }
-        return content;
+        return SampleFolders.contentOf(folder.resolve(subfolder));
     }
 }

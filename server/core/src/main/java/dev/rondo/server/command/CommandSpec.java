@@ -411,9 +411,6 @@ public final class CommandSpec {
     public void belongsTo(RedisModule owner) {
         module = owner;
         flags(Flag.MODULE);
-        if (is(Flag.WRITE)) {
-            flags(Flag.NEW_EFFECT);
-        }
         subcommands.values().forEach(sub -> sub.belongsTo(owner));
     }
 

@@ -36,8 +36,6 @@ public enum Flag {
     ENDLESS_REPLY,
     /** It fails like a write while the disk fails, so that monitoring notices the fault. */
     HEALTH_CHECK,
-    /** Nodes of an older cluster version could not apply its effect. See {@link Call#requireUpgradedCluster}. */
-    NEW_EFFECT,
     /** It reads or changes every database, so its user needs the rule "alldbs". */
     ALL_DATABASES,
     /** It reads the selected database, although it neither names keys nor runs on all slots. */

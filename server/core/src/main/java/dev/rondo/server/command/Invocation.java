@@ -132,20 +132,7 @@ public abstract sealed class Invocation permits Call {
         if (number < 0 || number >= (applying ? databases.capacity() : databases.count())) {
             throw new CommandException("ERR DB index is out of range");
         }
-        if (!mustObey() && !databases.isSelectable(number)) {
-            throw new CommandException("ERR This cluster has only database 0 until 'rondo admin upgrade finish'");
-        }
         return number;
-    }
-
-    /**
-     * Rejects the command while the cluster may have nodes of an older version. Must be called before a change that
-     * these nodes could not apply or load. {@link Flag#NEW_EFFECT} does so for all uses of a command.
-     */
-    public void requireUpgradedCluster() {
-        if (!mustObey() && !databases.isUpgraded()) {
-            throw new CommandException("ERR This cluster can't make this change until 'rondo admin upgrade finish'");
-        }
     }
 
     /** SELECT: sets the database for the next commands of the client, or of its script. */

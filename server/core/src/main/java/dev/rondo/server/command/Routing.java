@@ -61,9 +61,6 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
     public static final Routing CONNECTION = of(RequestPolicy.CONNECTION);
     public static final Routing ANY_NODE = of(RequestPolicy.ANY_NODE);
     public static final Routing CLUSTER_STATE = of(RequestPolicy.CLUSTER_STATE);
-    /** As {@link #CLUSTER_STATE}, but all nodes run the command in cluster version 1, which passes no scripts on. */
-    public static final Routing CLUSTER_SCRIPTS =
-            new Routing(RequestPolicy.CLUSTER_STATE, ResponsePolicy.ALL_SUCCEEDED, "");
 
     public static final Routing SUBSCRIBERS = of(RequestPolicy.SUBSCRIBERS);
     public static final Routing BY_CURSOR = of(RequestPolicy.BY_CURSOR);

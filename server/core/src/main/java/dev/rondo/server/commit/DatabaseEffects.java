@@ -10,9 +10,9 @@ import java.util.Arrays;
  *
  * <ul>
  *   <li>{@code SET k v} runs in database 0.
- *   <li>{@code INDB 3 SET k v} runs in database 3. No client can send it, and it needs cluster version 3.
+ *   <li>{@code INDB 3 SET k v} runs in database 3. No client can send it.
  *   <li>{@code INDB 3 FLUSHDB} removes the slot's keys of database 3. This form also exists for database 0.
- *   <li>{@code FLUSHDB} alone empties the whole slot, as it did before cluster version 3.
+ *   <li>{@code FLUSHDB} alone empties the whole slot.
  * </ul>
  */
 public final class DatabaseEffects {

@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -22,7 +21,6 @@ public final class Databases {
     private final Slot.Role roleOfNewSlots;
     private final DataTypes types;
     private final boolean isSharded;
-    private final BooleanSupplier isUpgraded;
     private final TrackingTable tracking = new TrackingTable();
     private final MemoryUse memory = new MemoryUse();
     private final AtomicInteger flushes = new AtomicInteger();
@@ -42,23 +40,20 @@ public final class Databases {
      * @param roleOfNewSlots PRIMARY on a plain server; ABSENT in a cluster, where the slot table assigns the roles
      */
     public Databases(int count, Slot.Role roleOfNewSlots, DataTypes types) {
-        this(count, roleOfNewSlots, types, false, () -> true);
+        this(count, roleOfNewSlots, types, false);
     }
 
     /**
      * Creates the databases of a node in a sharded cluster.
      *
      * @param count limits only the clients of this node. The slots take the keys of any database from other nodes
-     * @param isUpgraded see {@link #isUpgraded}
      */
-    public static Databases sharded(int count, DataTypes types, BooleanSupplier isUpgraded) {
-        return new Databases(count, Slot.Role.ABSENT, types, true, isUpgraded);
+    public static Databases sharded(int count, DataTypes types) {
+        return new Databases(count, Slot.Role.ABSENT, types, true);
     }
 
-    private Databases(
-            int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded, BooleanSupplier isUpgraded) {
+    private Databases(int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded) {
         this.isSharded = isSharded;
-        this.isUpgraded = isUpgraded;
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
         this.types = types;
@@ -196,14 +191,9 @@ public final class Databases {
         return isSharded;
     }
 
-    /** False while the cluster may have nodes that know only database 0, and nothing of Redis 8. */
-    public boolean isUpgraded() {
-        return isUpgraded.getAsBoolean();
-    }
-
     /** Whether clients may use a database. */
     public boolean isSelectable(long number) {
-        return number == 0 || number > 0 && number < count() && isUpgraded();
+        return number >= 0 && number < count();
     }
 
     /** The number of databases that can take keys from files and from other nodes. */

@@ -28,7 +28,7 @@ public final class RdbReader {
     /** The last type that every Redis version since 7.0 can read. */
     static final int LAST_COMMON_TYPE = 19;
     /** The highest type that Redis 7.4 can read. */
-    public static final int LAST_TYPE_OF_REDIS_7 = 25;
+    static final int LAST_TYPE_OF_REDIS_7 = 25;
 
     public static final int TYPE_STRING = 0;
     public static final int TYPE_ARRAY = 28;

@@ -86,10 +86,6 @@ public final class RdbWriter {
     }
 
     /** Returns the type byte that precedes the value. */
-    public static int typeOf(Object value) {
-        return typeOf(value, Dialect.RONDO);
-    }
-
     static int typeOf(Object value, Dialect dialect) {
         return value instanceof RdbValue collection ? collection.rdbType(dialect) : RdbReader.TYPE_STRING;
     }

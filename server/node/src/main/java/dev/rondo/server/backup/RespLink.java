@@ -58,7 +58,7 @@ public final class RespLink implements SnapshotLink {
                 throw new UnavailableException(address + ": " + error, e);
             }
             if (error.startsWith("ERR unknown")) {
-                throw new IOException(address + " can't send snapshots: it is not Rondo, or an older release", e);
+                throw new IOException(address + " can't send snapshots: it is not Rondo", e);
             }
             throw new IOException(address + ": " + error, e);
         } catch (IOException e) {

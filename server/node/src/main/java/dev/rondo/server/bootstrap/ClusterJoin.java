@@ -55,10 +55,6 @@ record ClusterJoin(
         if (raft == null) {
             loadSlots(config, node);
         } else {
-            ScriptLanes scripts = node.scripts();
-            raft.libraries()
-                    .open(scripts.functions()::announcements, state::libraryAnnounced)
-                    .forEach(scripts.libraryChanges()::restore);
             raft.resume();
         }
         BusConfig bus = address.bus(peers, startNs);

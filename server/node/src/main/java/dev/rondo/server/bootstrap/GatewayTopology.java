@@ -1,6 +1,5 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
@@ -37,11 +36,6 @@ record GatewayTopology(ClusterService cluster) implements Topology {
     @Override
     public Transport transport() {
         return cluster.transport();
-    }
-
-    @Override
-    public ClusterVersion version() {
-        return cluster.version();
     }
 
     @Override

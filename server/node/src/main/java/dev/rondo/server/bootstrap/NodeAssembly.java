@@ -2,7 +2,6 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.backup.node.BackupSchedule;
@@ -74,6 +73,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.metrics.node.NodeInfo;
@@ -173,10 +173,7 @@ final class NodeAssembly {
 
         DataTypes types = new DataTypes(hooks.types());
         Databases databases = isSharded()
-                ? Databases.sharded(
-                        Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)),
-                        types,
-                        this::isUpgraded)
+                ? Databases.sharded(Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)), types)
                 : new Databases(config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
         databases.tracking().messenger(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(databases.memory());
@@ -276,8 +273,8 @@ final class NodeAssembly {
                         history,
                         hooks.tables(),
                         startNs);
-        PeriodicTasks tasks = new PeriodicTasks(
-                node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster, raft);
+        PeriodicTasks tasks =
+                new PeriodicTasks(node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster);
         return new StartSequence(
                 config,
                 addresses,
@@ -550,9 +547,11 @@ final class NodeAssembly {
 
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
-        of.whenAskedToLeave(() -> stopSequence.leave(false));
         if (isSharded()) {
             connectSlots(of, info);
+        } else {
+            info.add(InfoSection.of("Cluster", text -> text.field("cluster_enabled", false)
+                    .field("cluster_version", of.version().number())));
         }
         if (raft != null) {
             raft.addTo(info);
@@ -573,16 +572,7 @@ final class NodeAssembly {
     }
 
     private ClusterState clusterState(ClusterService of) throws StartException {
-        return new ClusterState(
-                of, config, directory.path(), scripts, news -> logLibrary(news, news.version()), news -> {
-                    if (mayHaveOldNodes()) {
-                        of.replication().publish(ClusterMessages.library(news));
-                    }
-                });
-    }
-
-    private boolean mayHaveOldNodes() {
-        return !requireNonNull(cluster).version().allows(ClusterVersion.V2);
+        return new ClusterState(of, config, directory.path(), scripts, news -> logLibrary(news, news.version()));
     }
 
     /** Appends a change of a function library to the log, in a cluster with its version. */
@@ -629,13 +619,12 @@ final class NodeAssembly {
         return storage.commits(cluster.replication().replicaMode(rules));
     }
 
-    private PlacementSettings placementSettings(ClusterService of) {
+    private PlacementSettings placementSettings() {
         return new PlacementSettings(
                 config.get(Config.ZONE),
                 config.get(Config.WEIGHT),
                 config.get(Config.REPLICAS),
-                Duration.ofSeconds(config.get(Config.AWAY_TIMEOUT)),
-                of.version().allows(ClusterVersion.V2));
+                Duration.ofSeconds(config.get(Config.AWAY_TIMEOUT)));
     }
 
     private RaftCluster raftCluster(ClusterService of, Databases databases, ClusterClock time, StartupCleanup rollback)
@@ -649,7 +638,7 @@ final class NodeAssembly {
                     time,
                     directory.path(),
                     config.get(Config.JOIN),
-                    () -> placementSettings(of),
+                    this::placementSettings,
                     SingleServerData.exists(config)
                             ? new SingleServerData(config, snapshotNeeds(), this::node, () -> requireNonNull(state))
                             : null,
@@ -681,17 +670,13 @@ final class NodeAssembly {
                 this::slotLeft);
     }
 
-    private boolean isUpgraded() {
-        return requireNonNull(cluster).version().allows(ClusterVersion.V3);
-    }
-
     private ClusterService clusterService(Databases databases) throws StartException {
         // The service gives roles to slots. Those of a replicated server have none, so it gets slots without keys.
         Databases placed = isSharded() ? databases : new Databases(1, Slot.Role.ABSENT, databases.types());
         Journal journal = ConfiguredCommits.usesRaft(config)
                 ? Journal.NONE
                 : storage.aofJournal(command -> node().commands().storedKeysOf(command), history);
-        NodeIdFile idFile = NodeIdFile.open(directory.path(), config.get(Config.NODE_NAME));
+        NodeIdFile idFile = NodeIdFile.open(directory.path(), config.get(Config.NODE_NAME), hooks.versions());
         return new ClusterService(
                 address.member(idFile.id()),
                 idFile,
@@ -702,10 +687,7 @@ final class NodeAssembly {
                         .hardBytes(),
                 command -> node().commands().storedKeysOf(command),
                 hooks.effects().apply(replayer::apply),
-                new ClusterMessages(
-                        broker,
-                        () -> mayHaveOldNodes() ? scripts.functions().announcements() : List.of(),
-                        news -> requireNonNull(state).libraryAnnounced(news)),
+                new ClusterMessages(broker),
                 ReplicationSettings.DEFAULT.with(journal, eventLoops()),
                 watchdog,
                 this::stopRefused,

@@ -3,11 +3,13 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.group.Group;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ public final class NodeLifecycle implements AutoCloseable {
      * @param startNs {@link System#nanoTime} when the start began
      */
     public static NodeLifecycle prepare(Config config, TestHooks hooks, long startNs) throws StartException {
+        checkFolderVersion(config, hooks);
         StartChecks.run(config);
         BindAddresses addresses = BindAddresses.of(config);
         DataDirectory directory = DataDirectory.open(Path.of(config.get(Config.DIR)));
@@ -52,6 +55,15 @@ public final class NodeLifecycle implements AutoCloseable {
         } catch (StartException | RuntimeException | Error e) {
             rollback.run();
             throw e;
+        }
+    }
+
+    /** Refuses a data folder of another version. Must be called before anything is written to the folder. */
+    public static void checkFolderVersion(Config config, TestHooks hooks) throws StartException {
+        try {
+            NodeIdFile.checkVersion(Path.of(config.get(Config.DIR)), hooks.versions());
+        } catch (IOException e) {
+            throw new StartException(e);
         }
     }
 

@@ -1,12 +1,10 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.DiskWatch;
-import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
@@ -45,7 +43,6 @@ final class PeriodicTasks {
     private final LiveConfig liveConfig;
     private final AtomicBoolean activeExpiry;
     private final @Nullable ClusterService cluster;
-    private final @Nullable RaftCluster raft; // null in the other commit modes
     private final Clock clock;
     private final PauseGate pauseGate;
     private final ScriptLanes scripts;
@@ -59,8 +56,7 @@ final class PeriodicTasks {
             NodeInfo nodeInfo,
             LiveConfig liveConfig,
             AtomicBoolean activeExpiry,
-            @Nullable ClusterService cluster,
-            @Nullable RaftCluster raft) {
+            @Nullable ClusterService cluster) {
         this.node = node;
         this.config = config;
         this.housekeeping = housekeeping;
@@ -69,7 +65,6 @@ final class PeriodicTasks {
         this.liveConfig = liveConfig;
         this.activeExpiry = activeExpiry;
         this.cluster = cluster;
-        this.raft = raft;
         this.clock = node.clock();
         this.pauseGate = node.pauseGate();
         this.scripts = node.scripts();
@@ -102,13 +97,6 @@ final class PeriodicTasks {
             housekeeping.every(
                     DISK_CHECK_MS,
                     () -> disk.measure(aofFolder(), node.databases().memory()));
-        }
-        if (cluster != null && raft != null) {
-            housekeeping.every(IDLE_CHECK_MS, () -> {
-                if (!cluster.version().allows(ClusterVersion.V2)) {
-                    raft.libraries().keep(); // for a rollback
-                }
-            });
         }
         Reclaimer reclaimer = new Reclaimer(node.databases().memory(), System::nanoTime);
         housekeeping.every(TICK_MS, () -> reclaimer.run(RECLAIM_NS));

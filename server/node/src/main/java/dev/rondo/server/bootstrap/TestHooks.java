@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.TypeDefinition;
 import dev.rondo.server.commit.CommitMode;
@@ -23,6 +24,7 @@ import java.util.function.UnaryOperator;
  * @param clock the wall clock of commands and expiry
  * @param redirectTime the nanoseconds by which a stopping node decides how long it redirects clients
  * @param types the data types besides strings
+ * @param versions the cluster versions that the node supports. A test can make up the next release
  */
 public record TestHooks(
         UnaryOperator<EffectApplier> effects,
@@ -31,7 +33,8 @@ public record TestHooks(
         Supplier<TombstoneBudget> tombstoneBudget,
         Clock clock,
         LongSupplier redirectTime,
-        List<TypeDefinition<?>> types) {
+        List<TypeDefinition<?>> types,
+        ProtocolVersions versions) {
     public static final TestHooks NONE = new TestHooks(
             UnaryOperator.identity(),
             UnaryOperator.identity(),
@@ -39,35 +42,41 @@ public record TestHooks(
             TombstoneBudget::new,
             Clock.system(),
             System::nanoTime,
-            AllTypes.DEFINITIONS);
+            AllTypes.DEFINITIONS,
+            ProtocolVersions.SUPPORTED);
 
     public TestHooks withEffects(UnaryOperator<EffectApplier> other) {
-        return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types);
+        return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types, versions);
     }
 
     public TestHooks withTables(UnaryOperator<ClusterListener> other) {
-        return new TestHooks(effects, other, commits, tombstoneBudget, clock, redirectTime, types);
+        return new TestHooks(effects, other, commits, tombstoneBudget, clock, redirectTime, types, versions);
     }
 
     public TestHooks withCommits(UnaryOperator<CommitMode> other) {
-        return new TestHooks(effects, tables, other, tombstoneBudget, clock, redirectTime, types);
+        return new TestHooks(effects, tables, other, tombstoneBudget, clock, redirectTime, types, versions);
     }
 
     public TestHooks withTombstoneBudget(Supplier<TombstoneBudget> other) {
-        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types);
+        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types, versions);
     }
 
     public TestHooks withClock(Clock other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, other, redirectTime, types);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, other, redirectTime, types, versions);
     }
 
     public TestHooks withRedirectTime(LongSupplier other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, other, types);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, other, types, versions);
     }
 
     public TestHooks withType(TypeDefinition<?> added) {
         List<TypeDefinition<?>> all = new ArrayList<>(types);
         all.add(added);
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, List.copyOf(all));
+        return new TestHooks(
+                effects, tables, commits, tombstoneBudget, clock, redirectTime, List.copyOf(all), versions);
+    }
+
+    public TestHooks withVersions(ProtocolVersions other) {
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, types, other);
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@code RONDO-FROM turn address name flags} names the client. It ends what the client before has left on the
  *       link: watches, a transaction, a database and a scope.
- *   <li>{@code RONDO-DB number} selects a database. Only clients of cluster version 3 can have another one than 0.
+ *   <li>{@code RONDO-DB number} selects a database.
  *   <li>{@code RONDO-SLOTS bitmap} sets a {@link SlotScope}.
  * </ul>
  *

@@ -115,7 +115,6 @@ public final class ClusterService implements AutoCloseable {
     private volatile Runnable keepLaterTable = () -> {};
     private volatile Runnable renewAllowances = () -> {};
     private volatile Runnable awaitDisk = () -> {};
-    private volatile Runnable leaving = () -> {};
     private volatile Runnable notices = () -> {};
     private volatile Consumer<ClusterSettings> settings = values -> {};
 
@@ -384,6 +383,11 @@ public final class ClusterService implements AutoCloseable {
         return upgrade.version();
     }
 
+    /** The version that this node has after an upgrade is finished. */
+    public ClusterVersion newestVersion() {
+        return upgrade.supported().newest();
+    }
+
     /** The newest slot table. */
     public SlotTable table() {
         return table;
@@ -516,11 +520,6 @@ public final class ClusterService implements AutoCloseable {
                 .filter(id -> !id.equals(self.id()))
                 .toList();
         replication.publishToShard(others, slot, channel, message);
-    }
-
-    /** Sets the action that runs when another node passes on a request that this node should leave. */
-    public void whenAskedToLeave(Runnable action) {
-        leaving = action;
     }
 
     /**
@@ -672,12 +671,6 @@ public final class ClusterService implements AutoCloseable {
         public void standingClear(long trueAtNs) {
             awayMembers.selfReturned(System.currentTimeMillis());
             leaseRenewal.thenAccept(beating -> beating.restore(trueAtNs));
-        }
-
-        @Override
-        public void askedToLeave(NodeId through) {
-            log.info("Node {} passes on that this node is to leave", through);
-            leaving.run();
         }
     }
 

@@ -6,6 +6,7 @@ import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.security.ProtocolVersions;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,6 +24,9 @@ public final class ClusterUpgrade {
 
     /** Keeps the version in the data folder. */
     public interface Store {
+        /** The versions of this release. The folder has one of them. */
+        ProtocolVersions supported();
+
         /** Null if the node has never been a member of a cluster. */
         @Nullable ClusterVersion versionAtStart();
 
@@ -35,7 +39,7 @@ public final class ClusterUpgrade {
     private final RateLimitedWarning failures =
             new RateLimitedWarning(log, "failed attempts to keep the cluster version in the data folder");
     private volatile @Nullable ClusterVersion kept;
-    private volatile ClusterVersion wanted = ClusterVersion.OLDEST;
+    private volatile ClusterVersion wanted;
     private boolean hasJoined; // confined to the membership thread
 
     /** @param background one thread that may wait for the disk */
@@ -43,10 +47,15 @@ public final class ClusterUpgrade {
         this.background = background;
         this.store = store;
         this.kept = store.versionAtStart();
+        this.wanted = supported().oldest();
+    }
+
+    ProtocolVersions supported() {
+        return store.supported();
     }
 
     ClusterVersion version() {
-        return requireNonNullElse(kept, ClusterVersion.OLDEST);
+        return requireNonNullElse(kept, supported().oldest());
     }
 
     /** Makes the bus report the version of the folder, and refuse older releases. */
@@ -55,7 +64,8 @@ public final class ClusterUpgrade {
         if (kept != null) {
             settings.put(ClusterSettings.VERSION, version().toString());
         }
-        return config.withOthers(settings).withSecurity(config.security().requiring(this::version));
+        return config.withOthers(settings)
+                .withSecurity(config.security().speaking(() -> supported().from(version())));
     }
 
     /** Takes the version of a table that names this node. Only for the membership thread. */

@@ -21,7 +21,7 @@ public final class DirectMessages {
     private static final byte FOR_AUTHORITY = 100;
     /** First byte of a report of {@link WriteAllowances}. */
     private static final byte FOR_ALLOWANCES = 110;
-    /** First byte of a message of the safety check. Releases of the first cluster version must get none. */
+    /** First byte of a message of the safety check. */
     private static final byte FOR_SAFETY = 113;
 
     private final Transport transport;

@@ -148,7 +148,6 @@ final class WriteAllowances {
                 .setGrantee(peer == null ? 0 : peer.report.getIncarnation())
                 .setGrantedBytes(peer == null ? 0 : peer.report.getGrowthBytes() + shareBytes)
                 .setShareBytes(shareBytes)
-                .setOverfull(memory.isOver())
                 .setEviction(limits.reportFor(new Identity(id, reportOf(id).getIncarnation()), replicated))
                 .setWantsAnswer(wantsAnswer)
                 .build();

@@ -158,7 +158,7 @@ public final class Config {
             add(live("client-output-buffer-limit", OutputLimits.defaults(), OutputLimits.parser()));
     /** The keyspace events to publish, in Redis's letters. */
     public static final Directive<String> NOTIFY_KEYSPACE_EVENTS =
-            add(inTable("notify-keyspace-events", "", new EventLetters()));
+            add(live("notify-keyspace-events", "", new EventLetters()));
     /** Maximum number of keys for CLIENT TRACKING; 0 = unlimited. */
     public static final Directive<Long> TRACKING_TABLE_MAX_KEYS =
             add(live("tracking-table-max-keys", 1_000_000L, count(0)));
@@ -399,7 +399,7 @@ public final class Config {
 
     /** Allow requests with keys of several slots. Needs mode {@code raft}. */
     public static final Directive<Boolean> CROSS_SLOT_TRANSACTIONS =
-            add(inTable("cross-slot-transactions", false, yesNo()));
+            add(live("cross-slot-transactions", false, yesNo()));
 
     /** Refuse writes to a slot with fewer replicas. */
     public static final Directive<Integer> MIN_REPLICAS_TO_WRITE =

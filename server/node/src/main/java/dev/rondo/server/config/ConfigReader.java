@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigReader {
     /** Maximum depth of includes, since files may include one another endlessly. */
     private static final int MAX_INCLUDED = 16;
-    /** Directives of earlier versions, which are accepted and ignored. */
+    /** Directives of earlier versions of Redis and Valkey, which are accepted and ignored. */
     private static final Set<String> FORMER = Set.of(
             "list-max-ziplist-entries",
             "list-max-ziplist-value",

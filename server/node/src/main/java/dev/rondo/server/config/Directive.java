@@ -30,7 +30,7 @@ public final class Directive<T> {
         PROTECTED,
         /** Each node has its own value, although CONFIG SET can change it. */
         OF_NODE,
-        /** The slot table has a copy of the value, for the coordinator or for older releases. */
+        /** The slot table has a copy of the value, for the coordinator. */
         IN_TABLE,
         /** Belongs to TLS for clients. A change makes the node read files. */
         OF_TLS,

@@ -159,9 +159,6 @@ final class Execution {
     /** Runs the command. After a client's mistake, an error reply replaces what was written so far. */
     private void runBody(CommandSpec.Body body, int replyStart) {
         try {
-            if (call.spec().is(Flag.NEW_EFFECT)) {
-                call.requireUpgradedCluster();
-            }
             call.requireRoomInGroup();
             body.run(call);
         } catch (CommandException e) {

@@ -67,8 +67,7 @@ final class AllNodesRequest {
                 byNode.put(asked.get(i).id(), replies.get(i));
             }
         }
-        // In cluster version 1, this can be SCRIPT LOAD, which applications need while a node is down.
-        if (aggregator.policy() == ResponsePolicy.ALL_SUCCEEDED && router.sharesState()) {
+        if (aggregator.policy() == ResponsePolicy.ALL_SUCCEEDED) {
             for (Member member : router.knownMembers()) {
                 byNode.putIfAbsent(
                         member.id(), ForwardedRequest.error("ERR The node " + member.address() + " was not reached"));

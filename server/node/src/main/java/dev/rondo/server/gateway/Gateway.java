@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
@@ -85,11 +84,6 @@ public final class Gateway {
                     .filter(member -> !member.id().equals(topology.self().id()))
                     .map(Identity::of)
                     .collect(Collectors.toSet());
-        }
-
-        @Override
-        public boolean shareCounts() {
-            return topology.version().allows(ClusterVersion.V3);
         }
 
         @Override

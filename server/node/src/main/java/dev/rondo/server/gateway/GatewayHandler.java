@@ -10,7 +10,6 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
@@ -266,10 +265,10 @@ final class GatewayHandler implements RequestHandler {
         if (spec.isOnShardChannels() && arguments.length == 1) {
             return Route.LOCAL; // libraries end all kinds of subscriptions before they reuse a connection
         }
-        if (route == Route.ALL_NODES && router.sharesState() && spec.isClusterWide(arguments)) {
+        if (route == Route.ALL_NODES && spec.isClusterWide(arguments)) {
             return Route.LOCAL; // each part would be a change of its own, and a late one would undo newer changes
         }
-        return spec.routing().equals(Routing.CLUSTER_SCRIPTS) && !router.sharesState() ? Route.ALL_NODES : route;
+        return route;
     }
 
     /** Whether all earlier requests are answered. Otherwise, this one comes again when they are. */

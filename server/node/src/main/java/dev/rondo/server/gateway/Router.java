@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -87,11 +86,6 @@ final class Router {
 
     Collection<Member> knownMembers() {
         return topology.knownMembers();
-    }
-
-    /** Whether nodes pass changes of settings and scripts on to all others. */
-    boolean sharesState() {
-        return topology.version().allows(ClusterVersion.V2);
     }
 
     // ---- who serves a slot ----

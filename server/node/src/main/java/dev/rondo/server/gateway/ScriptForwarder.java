@@ -68,7 +68,7 @@ final class ScriptForwarder {
                 .toArray(byte[][]::new);
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         new AllNodesRequest(session, router, question).collect(replies -> {
-            for (byte[] reply : replies) { // the error of an older node has no elements
+            for (byte[] reply : replies) { // an error has no elements
                 EncodedReplies.elements(reply).forEach(source -> cache.keepSource(EncodedReplies.text(source)));
             }
             over.complete(true);

@@ -27,9 +27,6 @@ final class SubscriberCounts implements RemoteSubscribers {
     interface Peers {
         Set<Identity> reachable();
 
-        /** False until the cluster has a version with these messages. */
-        boolean shareCounts();
-
         /** The message can get lost. */
         void send(Identity to, CountMessage message);
     }
@@ -59,7 +56,7 @@ final class SubscriberCounts implements RemoteSubscribers {
         receivers.keySet().retainAll(present);
         receivers.values().forEach(CountReceiver::tick);
         boolean isNeeded = hasGateway || receivers.values().stream().anyMatch(CountReceiver::hasGateway);
-        Set<Identity> told = isNeeded && peers.shareCounts() ? present : Set.of();
+        Set<Identity> told = isNeeded ? present : Set.of();
         senders.forEach((node, sender) -> {
             if (!told.contains(node)) {
                 senders.remove(node);
@@ -114,7 +111,7 @@ final class SubscriberCounts implements RemoteSubscribers {
 
     /** Completes when there is no {@link #problem}, or after a while. A node that has just joined needs a moment. */
     synchronized CompletableFuture<?> whenKnown() {
-        if (known.isDone() && peers.shareCounts() && problem() != null) {
+        if (known.isDone() && problem() != null) {
             known = new CompletableFuture<Boolean>().completeOnTimeout(false, KNOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
         }
         return known;
@@ -138,9 +135,7 @@ final class SubscriberCounts implements RemoteSubscribers {
         for (Identity node : peers.reachable()) {
             CountReceiver receiver = receivers.get(node);
             if (receiver == null || !receiver.isComplete()) {
-                return peers.shareCounts()
-                        ? "node " + node.id() + " has not sent its channels yet, or they are too large"
-                        : "run 'rondo admin upgrade finish' first";
+                return "node " + node.id() + " has not sent its channels yet, or they are too large";
             }
         }
         return null;

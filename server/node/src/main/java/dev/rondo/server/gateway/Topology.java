@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Member;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.transport.Transport;
@@ -21,8 +20,6 @@ public interface Topology {
 
     /** All members, also those that are down or cut off. */
     Collection<Member> knownMembers();
-
-    ClusterVersion version();
 
     Transport transport();
 

@@ -63,23 +63,12 @@ import org.jspecify.annotations.Nullable;
  * <p>The class is long because it connects the parts of this package, and is the only one that other packages call.
  */
 public final class Replication implements SlotHistory, AutoCloseable {
-    /** Receives published messages and function libraries from other nodes. */
+    /** Receives published messages from other nodes. */
     public interface MessageSink {
         void published(byte[] channel, byte[] message);
 
         void publishedToShard(int slot, byte[] channel, byte[] message);
-
-        /** Called when another node has changed a function library, or reports one that it knows. */
-        default void libraryChanged(Library library) {}
-
-        /** The libraries that this node knows. Every new stream begins with them, because the peer may know less. */
-        default List<Library> libraries() {
-            return List.of();
-        }
     }
-
-    /** A version of a function library. Empty code means that the library was deleted. */
-    public record Library(byte[] name, long version, byte[] code) {}
 
     private final ReplicationSettings settings;
     private final Identity self;
@@ -133,16 +122,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
             effects.slot().position().nextSequence();
             journal.applied(effects, nowMs);
         };
-        this.streams = new Streams(
-                settings.streams(),
-                bus,
-                firstStreamId,
-                limitBytes,
-                stream -> {
-                    announceAway(stream);
-                    messages.libraries().forEach(library -> append(library, stream));
-                },
-                this::broken);
+        this.streams =
+                new Streams(settings.streams(), bus, firstStreamId, limitBytes, this::announceAway, this::broken);
         this.requests = new SyncRequester(settings, states, streams, firstStreamId);
         HandoverReceiver takeovers = new HandoverReceiver(
                 settings.nanoTime(), this.self, states, bus, streams, inSyncReplicas, listener, table);
@@ -562,11 +543,6 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     // ---- messages ----
 
-    /** Sends a changed function library to every other node. */
-    public void publish(Library library) {
-        toAll(stream -> append(library, stream));
-    }
-
     private void toAll(Consumer<PeerStream> action) {
         for (NodeId peer : streams.reachable()) {
             PeerStream stream = streams.to(peer);
@@ -574,13 +550,6 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 action.accept(stream);
             }
         }
-    }
-
-    private static void append(Library library, PeerStream stream) {
-        RecordWriter record = new RecordWriter().begin(RecordKind.LIBRARY);
-        record.bytes(library.name()).number(library.version()).bytes(library.code());
-        record.end();
-        stream.append(record);
     }
 
     /**

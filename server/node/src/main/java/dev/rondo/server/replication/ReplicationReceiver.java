@@ -258,8 +258,6 @@ final class ReplicationReceiver implements AutoCloseable {
                 case HELLO -> {}
                 case PUBLISH -> messages.published(record.bytes(), record.bytes());
                 case SHARD_PUBLISH -> messages.publishedToShard(record.slot(), record.bytes(), record.bytes());
-                case LIBRARY ->
-                    messages.libraryChanged(new Replication.Library(record.bytes(), record.number(), record.bytes()));
                 case MISSED ->
                     listener.missed(
                             new Identity(new NodeId(Ascii.string(record.bytes())), record.number()), record.number());

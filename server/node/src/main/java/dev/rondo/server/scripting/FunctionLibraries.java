@@ -53,7 +53,7 @@ public final class FunctionLibraries {
 
     private static final Logger log = LoggerFactory.getLogger(FunctionLibraries.class);
     /** Maximum number of remembered deletions. They prevent a node that was away from restoring a deleted library. */
-    public static final int MAX_DELETIONS = 1000;
+    static final int MAX_DELETIONS = 1000;
 
     /**
      * Maximum time to run the code of a library that another node has loaded within the normal limit. This node may be

@@ -13,8 +13,7 @@ import java.util.Comparator;
  */
 public record LibraryAnnouncement(String name, long version, byte[] code, boolean isForeign) {
     /** The order is the same on every node, even for changes that two nodes made in the same millisecond. */
-    public static final Comparator<LibraryAnnouncement> LATEST_FIRST = Comparator.comparingLong(
-                    LibraryAnnouncement::version)
+    static final Comparator<LibraryAnnouncement> LATEST_FIRST = Comparator.comparingLong(LibraryAnnouncement::version)
             .thenComparing(LibraryAnnouncement::name)
             .thenComparing(LibraryAnnouncement::code, Arrays::compareUnsigned)
             .reversed();

@@ -10,20 +10,14 @@ import java.util.function.BooleanSupplier;
  * The other members of the cluster at one moment, each with its client address.
  *
  * @param present those that this node reaches
- * @param old those that it reaches, but that run a release without the cluster's state
  * @param away those that may return, or may serve clients behind a partition
  * @param areAllSlotsServed if false, there may be further nodes that this one does not know of
  */
-public record StateMembers(
-        Map<Identity, String> present,
-        Map<NodeId, String> old,
-        Map<NodeId, String> away,
-        BooleanSupplier areAllSlotsServed) {
+public record StateMembers(Map<Identity, String> present, Map<NodeId, String> away, BooleanSupplier areAllSlotsServed) {
     /** The addresses of all, by the text of their ids. */
     public Map<String, String> addresses() {
         Map<String, String> all = new HashMap<>();
         away.forEach((id, address) -> all.put(id.hex(), address));
-        old.forEach((id, address) -> all.put(id.hex(), address));
         present.forEach((node, address) -> all.put(node.id().hex(), address));
         return all;
     }

@@ -261,9 +261,7 @@ public final class StateReplicator {
         if (waiter.requirement instanceof Requirement.Revocations users) {
             return unrevoked(users.hasRevocations(), waiter.revision, members);
         }
-        // Old releases get function libraries in the replication stream, and confirm nothing.
-        boolean isMinority =
-                2 * (disks + members.old().size()) <= 1 + members.addresses().size();
+        boolean isMinority = 2 * disks <= 1 + members.addresses().size();
         return waiter.requirement instanceof Requirement.Quorum && isMinority ? "no majority has it on disk" : "";
     }
 
@@ -271,9 +269,6 @@ public final class StateReplicator {
         Predicate<NodeId> lacks =
                 id -> !hasRevocations.test(onDisk.getOrDefault(id, NOTHING).document());
         Set<String> reasons = new TreeSet<>();
-        members.old()
-                .values()
-                .forEach(address -> reasons.add(address + " runs an older release and needs the command too"));
         members.away().forEach((id, address) -> {
             if (lacks.test(id)) {
                 reasons.add(address + " is away");

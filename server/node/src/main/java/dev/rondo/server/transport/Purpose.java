@@ -21,7 +21,7 @@ public enum Purpose {
     STATE(6),
     /** The bytes of one client. The transport only opens it; see {@link Transport#relayTo}. */
     RELAY(7),
-    /** The numbers of subscribers, for gateways. Needs cluster version 3. */
+    /** The numbers of subscribers, for gateways. */
     SUBSCRIBERS(8);
 
     /** The number in the handshake. */

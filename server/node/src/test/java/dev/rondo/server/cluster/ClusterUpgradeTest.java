@@ -3,20 +3,29 @@ package dev.rondo.server.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.ClusterVersion;
+import dev.rondo.membership.security.ProtocolVersions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClusterUpgradeTest {
+    private static final ClusterVersion OLD = ClusterVersion.CURRENT;
+    private static final ClusterVersion NEXT = new ClusterVersion(OLD.number() + 1);
+
     private final List<Runnable> background = new ArrayList<>();
     private final ClusterUpgrade upgrade = new ClusterUpgrade(new Disk(), background::add);
     private boolean isDiskFull;
 
     private final class Disk implements ClusterUpgrade.Store {
         @Override
+        public ProtocolVersions supported() {
+            return new ProtocolVersions(OLD.number(), NEXT.number());
+        }
+
+        @Override
         public ClusterVersion versionAtStart() {
-            return ClusterVersion.V1;
+            return OLD;
         }
 
         @Override
@@ -30,29 +39,29 @@ class ClusterUpgradeTest {
     @Test
     void aNodeUsesANewVersionOnlyWhenItsFolderHasItAndNeverGoesBack() {
         isDiskFull = true;
-        upgrade.follow(ClusterVersion.V2);
-        assertEquals(ClusterVersion.V1, upgrade.version());
+        upgrade.follow(NEXT);
+        assertEquals(OLD, upgrade.version());
 
         isDiskFull = false;
         upgrade.catchUp();
-        upgrade.follow(ClusterVersion.V1);
+        upgrade.follow(OLD);
         upgrade.catchUp();
-        assertEquals(ClusterVersion.V2, upgrade.version());
+        assertEquals(NEXT, upgrade.version());
     }
 
     @Test
     void aNodeHasTheVersionOfItsFirstTableAtOnce() {
-        upgrade.follow(ClusterVersion.V2);
-        assertEquals(ClusterVersion.V2, upgrade.version());
+        upgrade.follow(NEXT);
+        assertEquals(NEXT, upgrade.version());
     }
 
     @Test
     void laterTablesDoNotWaitForTheDisk() {
-        upgrade.follow(ClusterVersion.V1);
-        upgrade.follow(ClusterVersion.V2);
-        assertEquals(ClusterVersion.V1, upgrade.version());
+        upgrade.follow(OLD);
+        upgrade.follow(NEXT);
+        assertEquals(OLD, upgrade.version());
 
         background.forEach(Runnable::run);
-        assertEquals(ClusterVersion.V2, upgrade.version());
+        assertEquals(NEXT, upgrade.version());
     }
 }

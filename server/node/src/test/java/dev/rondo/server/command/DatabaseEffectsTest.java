@@ -18,10 +18,9 @@ import org.junit.jupiter.api.Test;
 class DatabaseEffectsTest {
     private static final byte[] NAME = Ascii.bytes("{t}");
 
-    private boolean isUpgraded;
     private byte[][] lastEffect = {};
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
-    private final Databases databases = Databases.sharded(2, BuiltIns.TYPES, () -> isUpgraded);
+    private final Databases databases = Databases.sharded(2, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slotOf(NAME));
     private final CommandRunner runner =
             new CommandRunner(table, databases, (effects, nowMs) -> lastEffect = effects.command(0));
@@ -38,13 +37,7 @@ class DatabaseEffectsTest {
     }
 
     @Test
-    void olderNodesGetAFlushThatTheyKnow() {
-        assertEquals(List.of("FLUSHDB"), effectOf("FLUSHDB"));
-        assertEquals(0, slot.deletions().flushedDatabases().size());
-    }
-
-    @Test
-    void aNodeThatLearnsOfTheUpgradeLateFlushesNoOtherDatabase() {
+    void flushdbEmptiesNoOtherDatabase() {
         slot.add(StoredKey.of(1, NAME), 1L);
         assertEquals(List.of("INDB", "0", "FLUSHDB"), effectOf("FLUSHDB"));
         assertEquals(1, slot.size());
@@ -53,7 +46,6 @@ class DatabaseEffectsTest {
 
     @Test
     void anIncompleteReplicaGetsBothKeysOfAMove() {
-        isUpgraded = true;
         assertEquals(List.of("MOVE", "{t}", "1"), effectOf("MOVE", "{t}", "1"));
         assertArrayEquals(new byte[][] {NAME, StoredKey.of(1, NAME)}, table.storedKeysOf(lastEffect));
     }

@@ -55,8 +55,7 @@ class Redis8AndValkeyCommandsTest {
         assertEquals(reply, run(requests));
         pair.assertSameKeys();
         for (String effect : pair.effects) {
-            assertFalse(
-                    effect.matches("(HSETEX|HGETEX|HGETDEL|MSETEX|INCREX) .*"), "older nodes can't apply " + effect);
+            assertFalse(effect.matches("(HSETEX|HGETEX|HGETDEL|MSETEX|INCREX) .*"), "Redis 7 can't apply " + effect);
         }
     }
 

@@ -35,7 +35,6 @@ class SubscriberCountsTest {
     private final List<Runnable> network = new ArrayList<>();
     private final TestNode gateway = new TestNode("a", true);
     private final TestNode other = new TestNode("b", false);
-    private boolean isUpgraded = true;
 
     private final class TestNode implements SubscriberCounts.Peers {
         final Broker broker = new Broker(Relay.NONE);
@@ -57,11 +56,6 @@ class SubscriberCountsTest {
         @Override
         public Set<Identity> reachable() {
             return seesPeer ? Set.of(peer().identity) : Set.of();
-        }
-
-        @Override
-        public boolean shareCounts() {
-            return isUpgraded;
         }
 
         @Override
@@ -172,11 +166,8 @@ class SubscriberCountsTest {
     }
 
     @Test
-    void nothingIsSentWithoutAGatewayOrToAnOlderCluster() {
+    void nothingIsSentWithoutAGateway() {
         other.counts.tick();
-        isUpgraded = false;
-        gateway.counts.tick();
         assertEquals(List.of(), network);
-        assertEquals("run 'rondo admin upgrade finish' first", gateway.counts.problem());
     }
 }

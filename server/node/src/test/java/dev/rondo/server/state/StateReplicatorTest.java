@@ -65,7 +65,7 @@ class StateReplicatorTest {
 
         @Override
         public StateMembers members() {
-            StateMembers members = new StateMembers(new LinkedHashMap<>(), Map.of(), new HashMap<>(), () -> true);
+            StateMembers members = new StateMembers(new LinkedHashMap<>(), new HashMap<>(), () -> true);
             for (SimulatedNode other : nodes) {
                 if (other.side != side) {
                     members.away().put(other.identity.id(), other.name);

@@ -36,7 +36,7 @@ public final class PacketCodec {
     private static final int TIMEOUT_NOW = 9;
     private static final int LATER_TERM = 10;
     private static final int NEWER_LOG = 11;
-    // Only groups that acknowledge before the sync send the next kinds. Older versions have no such groups.
+    // Only groups that acknowledge before the sync send the next kinds.
     private static final int RECEIVED = 12;
     private static final int RECOVERING_VOTE = 13;
     private static final int RECOVERING = 14;

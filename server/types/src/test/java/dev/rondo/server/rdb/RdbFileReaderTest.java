@@ -57,7 +57,7 @@ class RdbFileReaderTest {
     }
 
     private static void key(RdbWriter out, String key, Object value) {
-        out.writeByte(RdbWriter.typeOf(value));
+        out.writeByte(RdbWriter.typeOf(value, Dialect.RONDO));
         out.writeString(Ascii.bytes(key));
         out.writeValue(value);
     }

@@ -55,14 +55,7 @@ final class UpgradeAction {
     }
 
     private static Status status(Session session) throws IOException {
-        try {
-            return Status.of(session.command("RONDO", "UPGRADE", "STATUS"));
-        } catch (RespClient.ReplyException e) {
-            if (String.valueOf(e.getMessage()).contains("unknown subcommand")) {
-                throw new IOException("that node runs an older release; name an upgraded one with --node", e);
-            }
-            throw e;
-        }
+        return Status.of(session.command("RONDO", "UPGRADE", "STATUS"));
     }
 
     private static void print(Status status, PrintStream out) {

@@ -48,10 +48,7 @@ final class ArrayCommands {
     }
 
     static CommandSpec writing(String name, int arity, String keyFlag) {
-        return command(name, arity)
-                .flags(Flag.WRITE, Flag.NEW_EFFECT)
-                .acl(Category.ARRAY)
-                .keys(1, 1, 1, "RW", keyFlag);
+        return command(name, arity).flags(Flag.WRITE).acl(Category.ARRAY).keys(1, 1, 1, "RW", keyFlag);
     }
 
     /** The array of the command's key. A missing key reads as an empty array. */

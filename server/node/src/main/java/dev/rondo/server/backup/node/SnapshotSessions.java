@@ -186,7 +186,7 @@ public final class SnapshotSessions {
                 cluster != null && cluster.commonCut() != null,
                 served,
                 held,
-                databases.isUpgraded() ? databases.count() : 1,
+                databases.count(),
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
                 Math.max(0, roomBytes),
                 node.get().commandStats().sum(shard -> shard.evicted));

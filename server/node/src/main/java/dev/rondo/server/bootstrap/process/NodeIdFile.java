@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap.process;
 
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.cluster.ClusterUpgrade;
 import dev.rondo.server.config.StartException;
@@ -15,11 +16,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the permanent id of a node in the file {@code node-id} of its data folder. The label of the file has the
- * version of the cluster. So a release that is too old for the cluster refuses the folder before it reads any data.
+ * version of the cluster. So a release refuses a folder of another version before it reads or writes anything else.
  */
 public final class NodeIdFile implements ClusterUpgrade.Store {
     private static final String FILE_NAME = "node-id";
@@ -28,45 +30,77 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     /** This empty file exists until a cluster has accepted the node. Until then, the label means nothing. */
     private static final String UNJOINED = "unjoined";
 
+    private static final String MOVE_THE_KEYS = "; with the older build, write the keys to a file (rondo export,"
+            + " or rondo recover --to-file), then start this one on an empty folder and run rondo import";
+
     private final Path folder;
+    private final ProtocolVersions supported;
     private final NodeId id;
     private final @Nullable ClusterVersion versionAtStart;
 
-    private NodeIdFile(Path folder) throws IOException {
+    private NodeIdFile(Path folder, ProtocolVersions supported) throws IOException {
         this.folder = folder;
-        this.id = loadOrCreate(folder);
-        ClusterVersion label = versionOf(folder);
-        boolean isNew = label.equals(ClusterVersion.OLDEST) && Files.exists(folder.resolve(UNJOINED));
+        this.supported = supported;
+        Path file = folder.resolve(FILE_NAME);
+        ClusterVersion label =
+                new ClusterVersion(FileFormat.NODE_ID.versionOf(file).orElse(supported.lowest()));
+        this.id = read(file, label);
+        boolean isNew = label.equals(supported.oldest()) && Files.exists(folder.resolve(UNJOINED));
         this.versionAtStart = isNew ? null : label;
     }
 
-    /** Reads the file, or creates it for a new node. */
-    public static NodeIdFile open(Path folder) throws StartException {
-        return open(folder, "");
+    /**
+     * Refuses a folder with a cluster version that this release does not support. Writes nothing. The folder of a
+     * single server has no version, because it has only files in the formats of Redis.
+     *
+     * @throws IOException with a sentence for the user
+     */
+    public static void checkVersion(Path folder, ProtocolVersions supported) throws IOException {
+        Path file = folder.resolve(FILE_NAME);
+        if (!Files.exists(file)) {
+            return;
+        }
+        OptionalInt label;
+        try {
+            label = FileFormat.NODE_ID.versionOf(file);
+        } catch (IOException e) {
+            throw new IOException(file + " can't be read: " + e, e);
+        }
+        if (label.isEmpty()) {
+            throw new IOException(
+                    file + " names no cluster version: it is damaged, or an older build wrote it" + MOVE_THE_KEYS);
+        }
+        int version = label.getAsInt();
+        if (version < supported.lowest() || version > supported.highest()) {
+            throw new IOException(folder + " has cluster version " + version + ", but this build supports only "
+                    + supported + (version < supported.lowest() ? MOVE_THE_KEYS : "; start the release that wrote it"));
+        }
     }
 
-    /** Like the other {@code open}. With a name that is not empty, each new folder gets the same id. */
-    public static NodeIdFile open(Path folder, String name) throws StartException {
+    /**
+     * Reads the file, or creates it for a new node.
+     *
+     * @param name unless it is empty, each new folder gets the same id for it
+     */
+    public static NodeIdFile open(Path folder, String name, ProtocolVersions supported) throws StartException {
+        try {
+            checkVersion(folder, supported);
+        } catch (IOException e) {
+            throw new StartException(e);
+        }
         try {
             if (!Files.exists(folder.resolve(FILE_NAME))) {
                 Files.write(folder.resolve(UNJOINED), new byte[0]);
-                if (!name.isEmpty()) {
-                    byte[] digest = Sha256.of(name.getBytes(StandardCharsets.UTF_8));
-                    write(folder, new NodeId(HexFormat.of().formatHex(digest, 0, ID_BYTES)), ClusterVersion.OLDEST);
-                }
+                write(folder, name.isEmpty() ? NodeId.random(new SecureRandom()) : idOf(name), supported.oldest());
             }
-            return new NodeIdFile(folder);
-        } catch (FileFormat.UnknownVersionException e) {
-            throw new StartException(e);
+            return new NodeIdFile(folder, supported);
         } catch (IOException e) {
             throw new StartException("the node's id can't be kept: " + e.getMessage(), e);
         }
     }
 
-    /** The version in the label of the file; the oldest one if there is no file. Writes nothing. */
-    public static ClusterVersion versionOf(Path folder) throws IOException {
-        Path file = folder.resolve(FILE_NAME);
-        return Files.exists(file) ? new ClusterVersion(FileFormat.NODE_ID.checkVersion(file)) : ClusterVersion.OLDEST;
+    private static NodeId idOf(String name) {
+        return new NodeId(HexFormat.of().formatHex(Sha256.of(name.getBytes(StandardCharsets.UTF_8)), 0, ID_BYTES));
     }
 
     /** Generates an id, and returns it when it is on disk. */
@@ -78,6 +112,11 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
 
     public NodeId id() {
         return id;
+    }
+
+    @Override
+    public ProtocolVersions supported() {
+        return supported;
     }
 
     @Override
@@ -99,14 +138,10 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
                 FileFormat.NODE_ID.withLabel(version.number(), Ascii.bytes(id.hex() + "\n")));
     }
 
-    /** Returns the id. If there is none, generates one and waits until it is on disk, in the oldest version. */
-    public static NodeId loadOrCreate(Path folder) throws IOException {
-        Path file = folder.resolve(FILE_NAME);
-        if (!Files.exists(file)) {
-            return create(folder, ClusterVersion.OLDEST);
-        }
+    private static NodeId read(Path file, ClusterVersion label) throws IOException {
         try {
-            return new NodeId(Ascii.string(FileFormat.NODE_ID.read(file)).strip());
+            return new NodeId(
+                    Ascii.string(FileFormat.NODE_ID.read(label.number(), file)).strip());
         } catch (IllegalArgumentException e) {
             throw new IOException(
                     "the node id file " + file + " is damaged: it must hold 40 lower-case hexadecimal"

@@ -63,7 +63,7 @@ final class RecoveredGroups implements RecoveredKeys {
     }
 
     private void startEmpty() {
-        databases = Databases.sharded(1, AllTypes.TYPES, () -> true);
+        databases = Databases.sharded(1, AllTypes.TYPES);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
     }
 

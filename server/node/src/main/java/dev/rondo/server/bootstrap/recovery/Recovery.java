@@ -2,8 +2,8 @@ package dev.rondo.server.bootstrap.recovery;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.cluster.raft.StoredGroup;
@@ -99,7 +99,7 @@ public final class Recovery {
 
     private void fill(Path folder) throws IOException {
         StateFile.of(state()).write(folder);
-        NodeId node = NodeIdFile.create(folder, ClusterVersion.NEWEST);
+        NodeId node = NodeIdFile.create(folder, ProtocolVersions.SUPPORTED.newest());
         RaftFolder.in(folder, form).found(node, SlotGroups.count(form), groups::writeCheckpoint);
         Folders.forceParentOf(folder);
     }

@@ -1,23 +1,18 @@
 package dev.rondo.server.bootstrap.recovery;
 
-import com.google.protobuf.ByteString;
+import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.file.FileFormat;
-import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.state.StateDocument;
-import dev.rondo.server.state.StateEntry;
 import dev.rondo.server.state.StateFile;
-import dev.rondo.server.state.StateKind;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /** The data folder of a stopped node with Raft groups. It is only read. */
@@ -27,6 +22,7 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
         if (!Files.isDirectory(path)) {
             throw new IOException(path + " is not a folder");
         }
+        NodeIdFile.checkVersion(path, ProtocolVersions.SUPPORTED);
         if (DataDirectory.isInUse(path)) {
             throw new IOException("a node runs on " + path + "; stop it first");
         }
@@ -35,26 +31,18 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
         if (!Files.isDirectory(raft)) {
             throw new IOException(path + " has no data of commit mode raft" + adviceFor(path));
         }
-        NodeIdFile.versionOf(path); // refuses the folder of a newer release
-        RaftFolder files = new RaftFolder(raft);
-        return new SurvivingFolder(path, form, files.read(), stateOf(path, files));
+        return new SurvivingFolder(path, form, new RaftFolder(raft).read(), stateOf(path));
     }
 
-    private static StateDocument stateOf(Path path, RaftFolder raft) throws IOException {
+    private static StateDocument stateOf(Path path) throws IOException {
         try {
-            Map<String, StateEntry> libraries = new HashMap<>();
-            for (LibraryAnnouncement each : raft.libraries()) {
-                libraries.put(
-                        each.name(),
-                        StateEntry.of(each.version(), each.isDeletion() ? null : ByteString.copyFrom(each.code())));
-            }
-            return StateFile.read(path).document().with(StateKind.LIBRARY, libraries);
+            return StateFile.read(path).document();
         } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {
             throw e;
         } catch (IOException e) { // its advice needs a running cluster
             throw new IOException(
                     "the users, settings or functions in " + path + " are damaged; leave this folder out,"
-                            + " or name a copy without the files " + StateFile.NAME + " and raft/libraries",
+                            + " or name a copy without the file " + StateFile.NAME,
                     e);
         }
     }

@@ -3,7 +3,6 @@ package dev.rondo.server.bootstrap.state;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.group.RateLimitedWarning;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
@@ -11,7 +10,6 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
@@ -37,7 +35,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +62,6 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     // Set by open; guarded by the store.
     private ConfiguredUsers configuredUsers;
-    private List<User> usersAtStart;
     private SharedUsers users;
     private ConfigEdits edits;
 
@@ -73,16 +69,10 @@ public final class ClusterState implements SharedState, AutoCloseable {
      * Reads the state from the data folder.
      *
      * @param aof gets every change of a function library
-     * @param toOldNodes gets those of this node's clients
      */
     @SuppressWarnings("NullAway.Init") // users need the table of commands, and the commands need this object
     public ClusterState(
-            ClusterService cluster,
-            Config config,
-            Path folder,
-            ScriptLanes lanes,
-            Consumer<LibraryAnnouncement> aof,
-            Consumer<LibraryAnnouncement> toOldNodes)
+            ClusterService cluster, Config config, Path folder, ScriptLanes lanes, Consumer<LibraryAnnouncement> aof)
             throws StartException {
         try {
             this.stored = StateFile.read(folder);
@@ -93,7 +83,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
         this.config = config;
         this.lanes = lanes;
         this.settings = new SharedSettings(store, config, cluster::change);
-        this.code = new SharedCode(store, lanes, aof, toOldNodes);
+        this.code = new SharedCode(store, lanes, aof);
         this.thread = new StateThread(cluster, folder, stored, store, this::merge, () -> edits.known());
     }
 
@@ -104,7 +94,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
         synchronized (store) {
             configuredUsers = configured;
             users = new SharedUsers(store, node, config);
-            usersAtStart = node.access().users().all();
+            List<User> usersAtStart = node.access().users().all();
             edits = new ConfigEdits(store, config, node.access().users(), users, settings, stored.configured());
             node.access().users().replaceAll(List.of());
             try {
@@ -141,13 +131,6 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     /** Waits for the state of the other members. Then adds what this node's configuration changes. */
     public void catchUp() throws StartException, IOException, InterruptedException {
-        try {
-            Config.directives()
-                    .forEach(each -> requireUpgradeFor(Version3Settings.refusal(each.name(), config.text(each))));
-            usersAtStart.forEach(user -> requireUpgradeFor(Version3Settings.refusal(user)));
-        } catch (CommandException e) {
-            throw new StartException(e.getMessage().substring("ERR ".length()), e);
-        }
         thread.catchUp();
         synchronized (store) {
             edits.apply();
@@ -155,15 +138,6 @@ public final class ClusterState implements SharedState, AutoCloseable {
         briefConfirmation().join();
         if (store.document().sizeBytes(StateKind.LIBRARY) > 0) {
             lanes.libraryChanges().awaitApplied();
-        }
-    }
-
-    /** Throws the refusal, if there is one and the cluster may have nodes of an older release. */
-    private void requireUpgradeFor(@Nullable String refusal) {
-        if (refusal != null
-                && config.form() == Form.SHARDED
-                && !cluster.version().allows(ClusterVersion.V3)) {
-            throw new CommandException("ERR " + refusal);
         }
     }
 
@@ -177,16 +151,10 @@ public final class ClusterState implements SharedState, AutoCloseable {
         code.follow(change);
     }
 
-    /** Takes a change of a library that has come in the format of cluster version 1. */
-    public void libraryAnnounced(LibraryAnnouncement change) {
-        code.follow(code.put(List.of(change)));
-    }
-
     // ---- changes by clients ----
 
     @Override
     public void checkUsers(List<User> changed) {
-        changed.forEach(user -> requireUpgradeFor(Version3Settings.refusal(user)));
         synchronized (store) {
             users.check(changed);
         }
@@ -210,7 +178,6 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void checkSettings(Map<String, String> texts) {
-        texts.forEach((name, text) -> requireUpgradeFor(Version3Settings.refusal(name, text)));
         Map<String, Integer> sizes = new HashMap<>();
         texts.forEach((name, text) -> {
             if (requireNonNull(Config.find(name)).isOfCluster()) {

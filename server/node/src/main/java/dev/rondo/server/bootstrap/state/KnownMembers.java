@@ -1,6 +1,5 @@
 package dev.rondo.server.bootstrap.state;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -40,7 +39,6 @@ final class KnownMembers {
         away.putAll(former);
 
         Map<Identity, String> present = new HashMap<>();
-        Map<NodeId, String> old = new HashMap<>();
         List<Member> reachable = cluster.reachable();
         // A member of the table that has left the view counts as present, until the next table says what it is.
         Map<NodeId, Member> members = new HashMap<>();
@@ -49,17 +47,8 @@ final class KnownMembers {
         away.keySet().removeAll(members.keySet());
         away.remove(cluster.self().id());
         members.remove(cluster.self().id());
-        for (Member each : members.values()) {
-            if (ClusterVersion.V1.equals(cluster.bus().supportedVersion(each.id()))) {
-                old.put(each.id(), each.address());
-            } else {
-                present.put(Identity.of(each), each.address());
-            }
-        }
+        members.values().forEach(each -> present.put(Identity.of(each), each.address()));
         return new StateMembers(
-                present,
-                old,
-                away,
-                () -> SlotCoverage.of(cluster.table(), reachable).unserved() == 0);
+                present, away, () -> SlotCoverage.of(cluster.table(), reachable).unserved() == 0);
     }
 }

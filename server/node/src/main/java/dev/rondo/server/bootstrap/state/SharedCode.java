@@ -30,16 +30,11 @@ final class SharedCode {
     private final Consumer<LibraryAnnouncement> aof;
     private final List<LibraryAnnouncement> unpublished = new ArrayList<>(); // confined to the first lane
 
-    /** @param toOldNodes gets the changes of this node's clients */
-    SharedCode(
-            StateStore store,
-            ScriptLanes lanes,
-            Consumer<LibraryAnnouncement> aof,
-            Consumer<LibraryAnnouncement> toOldNodes) {
+    SharedCode(StateStore store, ScriptLanes lanes, Consumer<LibraryAnnouncement> aof) {
         this.store = store;
         this.lanes = lanes;
         this.aof = aof;
-        lanes.functions().announceTo(aof.andThen(unpublished::add).andThen(toOldNodes));
+        lanes.functions().announceTo(aof.andThen(unpublished::add));
     }
 
     /** Adds the changes of the present command to the document. */
@@ -57,7 +52,7 @@ final class SharedCode {
         });
     }
 
-    StateChange put(List<LibraryAnnouncement> changes) {
+    private StateChange put(List<LibraryAnnouncement> changes) {
         Map<String, StateEntry> entries = new HashMap<>();
         changes.forEach(each -> entries.put(
                 each.name(),

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps this node's directives equal to those of the document. The slot table has copies of some, with the same
- * versions, because the coordinator and older releases read them there. Callers hold the monitor of the store.
+ * versions, because the coordinator reads them there. Callers hold the monitor of the store.
  */
 final class SharedSettings {
     private static final Logger log = LoggerFactory.getLogger(SharedSettings.class);

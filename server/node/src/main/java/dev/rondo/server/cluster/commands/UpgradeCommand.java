@@ -31,7 +31,7 @@ record UpgradeCommand(ClusterService cluster) {
         reply.bulk("cluster-version");
         reply.integer(cluster.version().number());
         reply.bulk("supported-version");
-        reply.integer(ClusterVersion.NEWEST.number());
+        reply.integer(cluster.newestVersion().number());
         reply.bulk("obstacle");
         reply.bulk(requireNonNullElse(obstacle(), ""));
         reply.bulk("nodes");
@@ -55,12 +55,12 @@ record UpgradeCommand(ClusterService cluster) {
         if (obstacle != null) {
             throw new CommandException("ERR The upgrade can't be finished: " + obstacle);
         }
-        cluster.bus().raiseVersion(ClusterVersion.NEWEST);
+        cluster.bus().raiseVersion(cluster.newestVersion());
         reply.ok();
     }
 
     private @Nullable String obstacle() {
-        if (cluster.version().allows(ClusterVersion.NEWEST)) {
+        if (cluster.version().allows(cluster.newestVersion())) {
             return null;
         }
         for (Member member : cluster.known()) {
@@ -68,7 +68,7 @@ record UpgradeCommand(ClusterService cluster) {
             if (supported == null) {
                 return away(member.address());
             }
-            if (!supported.allows(ClusterVersion.NEWEST)) {
+            if (!supported.allows(cluster.newestVersion())) {
                 return "node " + member.address() + " runs an older release";
             }
         }

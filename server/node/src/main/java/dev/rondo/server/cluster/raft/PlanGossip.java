@@ -5,7 +5,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.GroupPlanner;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
-import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.NodeProfile;
 import dev.rondo.server.cluster.raft.group.PlannedNode;
 import dev.rondo.server.cluster.raft.group.ReplicaPlanner;
@@ -35,8 +34,6 @@ import org.slf4j.LoggerFactory;
  * <p>{@link #tick} is for one thread at a time, all other methods for any.
  */
 final class PlanGossip {
-    /** How long a silent node counts for a {@link HashedPlan}. Nodes of version 1 use this time. */
-    private static final long HASHED_AWAY_NS = TimeUnit.MINUTES.toNanos(5);
     /** After its start, a node makes no plan before it knows all leaders, but waits for at most this time. */
     private static final long MAX_SURVEY_NS = TimeUnit.SECONDS.toNanos(30);
 
@@ -59,7 +56,6 @@ final class PlanGossip {
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
     private volatile GroupPlan newest = GroupPlan.NONE; // changed under the monitor of this
-    private volatile GroupPlan hashed = GroupPlan.NONE;
     private volatile long admitted;
     private volatile long awaitingGroups;
     private long tickedAtNs;
@@ -86,7 +82,7 @@ final class PlanGossip {
         if (isUnsharded()) {
             return newest.ledBy(self); // so the primary stays where it is
         }
-        return settings.get().isPlanned() ? newest : hashed;
+        return newest;
     }
 
     /** Whether there is one group, which every node belongs to. */
@@ -99,23 +95,22 @@ final class PlanGossip {
         if (isUnsharded()) {
             return newest.voters(0).size();
         }
-        PlacementSettings now = settings.get();
-        return now.isPlanned() ? GroupPlanner.votersFor(now.replicas()) : HashedPlan.VOTERS;
+        return GroupPlanner.votersFor(settings.get().replicas());
     }
 
     /** How long nodes tell each other when they last heard a node. One that starts later must learn that it is gone. */
     long rememberNs() {
-        return 2 * Math.max(HASHED_AWAY_NS, awayNs());
+        return 2 * awayNs();
     }
 
     private long awayNs() {
         return Math.max(SILENT_NS, settings.get().awayTimeout().toNanos());
     }
 
-    /** Whether a node has room for a group. A node of version 1 takes every group. */
+    /** Whether a node has room for a group. */
     boolean admits(long node, int group) {
         Heard last = heard.get(node);
-        return last == null || (last.status.getAdmitted() >>> group & 1) != 0;
+        return last != null && (last.status.getAdmitted() >>> group & 1) != 0;
     }
 
     /** Why this node has no room for the keys of a replicated server, as a sentence; null if it has. */
@@ -171,10 +166,6 @@ final class PlanGossip {
 
     /** Takes the heartbeat of a node, which can be this one. */
     void heard(NodeId from, NodeStatus message) {
-        if (!message.hasPlacement()) {
-            heard.remove(PeerTable.number(from)); // it may have been rolled back
-            return;
-        }
         PlacementStatus status = message.getPlacement();
         if (status.getPlanCount() > 0) {
             adopt(new GroupPlan(
@@ -213,12 +204,9 @@ final class PlanGossip {
         boolean areAllKnown = statuses.stream().allMatch(GroupStatus::isKnown);
         removed.removeIf(
                 node -> alive.contains(node) || areAllKnown && statuses.stream().noneMatch(each -> each.has(node)));
-        if (alive.contains(self) && (areAllKnown || nowNs - startedNs > MAX_SURVEY_NS)) {
-            if (!isUnsharded() && !settings.get().isPlanned()) {
-                hashed = HashedPlan.of(peerTable.counted(HASHED_AWAY_NS));
-            } else if (alive.get(0) == self) {
-                replan(statuses);
-            }
+        boolean isPlanner = !alive.isEmpty() && alive.get(0) == self;
+        if (isPlanner && (areAllKnown || nowNs - startedNs > MAX_SURVEY_NS)) {
+            replan(statuses);
         }
         admitted = isUnsharded() ? admission.admitAllKeys(statuses.get(0)) : admission.admit(plan(), statuses);
         awaitingGroups = awaitingGroups(statuses);

@@ -99,7 +99,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private final ClusterService service;
     private final ClusterFile file;
-    private final LegacyLibraries libraries;
     private final ClusterClock clock;
     private final PeerTable peerTable;
     private final ServedGroups served = new ServedGroups();
@@ -116,7 +115,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
     private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
     private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
-    private final ExecutorService libraryThread = Executors.newSingleThreadExecutor(daemon("raft-libraries"));
     private final ExecutorService lookups = Executors.newSingleThreadExecutor(daemon("raft-seeds"));
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon("raft-members"));
     private final Consumer<Boolean> holdBack;
@@ -180,7 +178,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         CheckpointFolder checkpoints = new CheckpointFolder(raft.checkpoints());
         this.file = new ClusterFile(raft.path());
         this.founding = new Founding(service, peerTable, plans, file, new Seeds(seeds, lookups), firstKeys);
-        this.libraries = new LegacyLibraries(raft.libraryFile(), this::send, libraryThread);
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
         this.transfers = new CheckpointTransfers(
@@ -340,11 +337,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public void removeVoter(String voter) {
         plans.remove(HexFormat.fromHexDigitsToLong(voter));
-    }
-
-    /** The function libraries in the formats of cluster version 1. */
-    public LegacyLibraries libraries() {
-        return libraries;
     }
 
     /** Decides when the clients' replies may leave. */
@@ -642,8 +634,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
                 case CHECKPOINT_PART -> transfers.received(from, body.get());
                 case TRANSACTION, ROLLBACK -> data.received(from, body.get());
-                case LIBRARIES -> libraries.received(from, body.get());
-                case LIBRARIES_KEPT -> {} // only nodes of cluster version 1 wait for it
                 case RETIRING -> peerTable.retires(PeerTable.number(from));
             }
         } catch (IOException | RuntimeException e) {
@@ -863,7 +853,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         data.close();
         files.shutdown();
         lookups.shutdown();
-        libraryThread.shutdown();
         loader.shutdown();
         replayer.shutdown();
     }

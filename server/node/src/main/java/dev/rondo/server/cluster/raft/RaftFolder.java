@@ -15,7 +15,6 @@ import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
-import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,15 +53,6 @@ public record RaftFolder(Path path) {
 
     Path departures() {
         return path.resolve("departures");
-    }
-
-    LibraryFile libraryFile() {
-        return new LibraryFile(path.resolve("libraries"));
-    }
-
-    /** The function libraries in the file of cluster version 1. */
-    public List<LibraryAnnouncement> libraries() throws IOException {
-        return libraryFile().read();
     }
 
     /** Changes nothing on disk. */

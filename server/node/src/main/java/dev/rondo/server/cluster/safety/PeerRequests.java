@@ -1,6 +1,5 @@
 package dev.rondo.server.cluster.safety;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.proto.SafetyProtos.Reply;
@@ -23,15 +22,6 @@ final class PeerRequests {
     PeerRequests(ClusterService cluster, Function<Request, CompletableFuture<Reply>> handler) {
         this.cluster = cluster;
         this.handler = handler;
-    }
-
-    /** Whether the node may run a release without these messages. It must get none. */
-    boolean isOutdated(NodeId node) {
-        if (node.equals(cluster.self().id()) || cluster.version().allows(ClusterVersion.V2)) {
-            return false;
-        }
-        ClusterVersion supported = cluster.bus().supportedVersion(node);
-        return supported == null || !supported.allows(ClusterVersion.V2);
     }
 
     /** The result fails if no reply comes in time. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.cluster.safety;
 
-import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.WhatIf;
@@ -15,7 +14,6 @@ import dev.rondo.server.proto.SafetyProtos.Status.Intent;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,8 +41,6 @@ public final class SafetyCheck {
 
     private static final long SURVEY_TIMEOUT_MS = 8000;
     private static final long STOP_TIMEOUT_MS = 15_000;
-    /** Raft groups of the first cluster version never shrink below this. */
-    private static final int MIN_VOTERS_OF_V1 = 3;
 
     record Result(Survey survey, Safety safety) {}
 
@@ -133,15 +129,9 @@ public final class SafetyCheck {
     }
 
     private Survey collect() {
-        Set<NodeId> outdated = new HashSet<>();
         Map<NodeId, CompletableFuture<Reply>> replies = new HashMap<>();
         for (Member member : cluster.reachable()) {
-            if (peers.isOutdated(member.id())) {
-                outdated.add(member.id());
-            } else {
-                replies.put(
-                        member.id(), peers.ask(member.id(), request(Request.Kind.REPORT, false), REPORT_TIMEOUT_MS));
-            }
+            replies.put(member.id(), peers.ask(member.id(), request(Request.Kind.REPORT, false), REPORT_TIMEOUT_MS));
         }
         Map<NodeId, NodeReport> reports = new HashMap<>();
         replies.forEach((node, reply) -> {
@@ -157,9 +147,8 @@ public final class SafetyCheck {
         reports.keySet().retainAll(members.stream().map(Member::id).toList());
         SlotTable table = cluster.table();
         if (raftForecast != null) {
-            int minNodes = cluster.version().allows(ClusterVersion.V2) ? 1 : MIN_VOTERS_OF_V1;
             Redundancy quorum = cluster.bus().table().settings().isUnsharded() ? Redundancy.GROUP : Redundancy.QUORUM;
-            return new Survey(members, reports, outdated, table, quorum, minNodes, lost -> {
+            return new Survey(members, reports, table, quorum, lost -> {
                 int slots = raftForecast.applyAsInt(lost); // a voter leaves only for a successor
                 return new WhatIf(slots, 0, slots, 0);
             });
@@ -169,7 +158,7 @@ public final class SafetyCheck {
                 .filter(Objects::nonNull)
                 .toList();
         Redundancy redundancy = replicas.getAsInt() == 0 ? Redundancy.NONE : Redundancy.REPLICA;
-        return new Survey(members, reports, outdated, table, redundancy, 1, forecasts.of(table, slotReports));
+        return new Survey(members, reports, table, redundancy, forecasts.of(table, slotReports));
     }
 
     private static Request request(Request.Kind kind, boolean isForced) {
@@ -213,16 +202,12 @@ public final class SafetyCheck {
         if (!isReachable(node)) {
             return CompletableFuture.completedFuture(unreachable(node.address()));
         }
-        if (peers.isOutdated(node.id())) {
-            return CompletableFuture.completedFuture(
-                    node.address() + " runs an older release, which can't restart itself.");
-        }
         return askToStop(node, request(Request.Kind.RESTART, isForced));
     }
 
     /** Like {@link #restart}, for a node that leaves for good. It may be down already. */
     public CompletableFuture<String> leave(Member node, boolean isForced) {
-        if (isReachable(node) && !peers.isOutdated(node.id())) {
+        if (isReachable(node)) {
             return askToStop(node, request(Request.Kind.LEAVE, isForced));
         }
         return remove(node.address(), node.id(), isForced);
@@ -251,7 +236,7 @@ public final class SafetyCheck {
                 .filter(node.hex()::startsWith)
                 .toList();
         voters.forEach(cluster.authority()::removeVoter);
-        return cluster.bus().askToLeave(node) || !voters.isEmpty();
+        return cluster.bus().dismiss(node) || !voters.isEmpty();
     }
 
     private boolean isReachable(Member node) {

@@ -102,11 +102,6 @@ final class SafetyRules {
 
     /** Why nothing can be promised; null if all slots were reported. */
     private @Nullable String gap() {
-        for (Member member : survey.members()) {
-            if (survey.outdated().contains(member.id())) {
-                return member.address() + " runs an older release, which can't report on its slots.";
-            }
-        }
         if (isGroup && !unserved.isEmpty()) {
             return "The group has no primary that answers.";
         }
@@ -248,9 +243,6 @@ final class SafetyRules {
                 .count();
         if (heirs == 0) {
             return node.address() + " has the last copy of the data, and no other node can take it.";
-        }
-        if (heirs < survey.minNodes()) {
-            return "The cluster needs " + survey.minNodes() + " nodes until its upgrade is finished.";
         }
         int stranded = survey.forecast().apply(Set.of(node.id())).strandedSlots();
         if (stranded > 0) {

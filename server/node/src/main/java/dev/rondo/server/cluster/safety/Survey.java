@@ -14,18 +14,14 @@ import java.util.function.Function;
  *
  * @param members all members, also those that are away
  * @param reports the reports of those that have answered
- * @param outdated the members with a release that can't report
  * @param table the slot table of the node that has asked
- * @param minNodes the smallest size that the cluster can shrink to
  * @param forecast runs the planner without some nodes
  */
 record Survey(
         List<Member> members,
         Map<NodeId, NodeReport> reports,
-        Set<NodeId> outdated,
         SlotTable table,
         Redundancy redundancy,
-        int minNodes,
         Function<Set<NodeId>, WhatIf> forecast) {
 
     /** What keeps a slot available when a node stops. */

@@ -50,7 +50,7 @@ public final class ScriptCommands {
                                 help(),
                                 sub("flush", -2)
                                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
-                                        .routing(Routing.CLUSTER_SCRIPTS)
+                                        .routing(Routing.CLUSTER_STATE)
                                         .runs(this::flush),
                                 sub("exists", -3)
                                         .tips("request_policy:all_shards", "response_policy:agg_logical_and")
@@ -70,7 +70,7 @@ public final class ScriptCommands {
                                         .tips("request_policy:all_nodes", "response_policy:all_succeeded")
                                         .on(CommandSpec.RunsOn.SCRIPTS)
                                         .scriptArgument(ScriptArgument.SOURCE_TO_LOAD)
-                                        .routing(Routing.CLUSTER_SCRIPTS)
+                                        .routing(Routing.CLUSTER_STATE)
                                         .runs(this::load))
                         .container());
     }

@@ -315,13 +315,10 @@ public final class ReplicaApplier {
         });
     }
 
-    /**
-     * Runs {@code begin} if there is room for the primary's entries. Their size ends the record. A primary of the first
-     * version does not send it. Then any room will do.
-     */
+    /** Runs {@code begin} if there is room for the primary's entries. Their size ends the record. */
     private boolean beginIfItFits(SlotState state, RecordReader record, Runnable begin) {
         Slot slot = state.slot();
-        long primaryBytes = record.hasMore() ? record.number() : slot.bytes() + 1;
+        long primaryBytes = record.number();
         SyncBudget.Reservation room = reserve(state, primaryBytes - slot.bytes());
         if (room == null) {
             return false;

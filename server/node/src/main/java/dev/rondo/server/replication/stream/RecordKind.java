@@ -25,7 +25,7 @@ public enum RecordKind {
      * has its key, version and expiry. No other record for the slot comes between the pieces, unless it ends the full
      * sync.
      */
-    SYNC_PIECE(21),
+    SYNC_PIECE(16),
     /** Slot. The full sync is complete. */
     SYNC_END(6),
     /**
@@ -70,8 +70,6 @@ public enum RecordKind {
     PUBLISH(10),
     /** Slot, channel, message. */
     SHARD_PUBLISH(11),
-    /** Name, version, code. This is a function library that the sender knows. Empty code means that it was deleted. */
-    LIBRARY(16),
     /**
      * Slot, sequence. There is nothing to apply. The receiver rejects the record unless it has a complete replica that
      * follows the sender and has reached this sequence number.
@@ -80,7 +78,7 @@ public enum RecordKind {
     /** Id and incarnation of a node that is away, milliseconds. Within this time, the node may return with old data. */
     MISSED(18);
 
-    private static final RecordKind[] BY_CODE = new RecordKind[22];
+    private static final RecordKind[] BY_CODE = new RecordKind[21];
 
     static {
         for (RecordKind kind : values()) {
@@ -109,8 +107,7 @@ public enum RecordKind {
                     SYNC_COMPARE,
                     UNFOLLOW,
                     CONFIRM -> true;
-            case SYNC_REQUEST, HANDOVER, HELLO, MERGE_ENTRIES, MERGE_END, PUBLISH, SHARD_PUBLISH, LIBRARY, MISSED ->
-                false;
+            case SYNC_REQUEST, HANDOVER, HELLO, MERGE_ENTRIES, MERGE_END, PUBLISH, SHARD_PUBLISH, MISSED -> false;
         };
     }
 

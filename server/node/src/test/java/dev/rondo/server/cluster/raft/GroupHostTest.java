@@ -62,8 +62,6 @@ class GroupHostTest {
     /** Whether the leaders may change the members of their groups, and pass groups on to other nodes. */
     private volatile boolean mayChange = true;
 
-    private volatile boolean isPlanned = true;
-
     /** How much time has passed that the test has not waited for. */
     private volatile long skippedNs;
 
@@ -91,7 +89,7 @@ class GroupHostTest {
                     member,
                     peerTable,
                     databases.get(0),
-                    () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5), isPlanned),
+                    () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5)),
                     GroupHostTest.this::nanoTime);
             Path folder = parent.resolve(Integer.toString(number));
             CheckpointFolder checkpoints = new CheckpointFolder(folder.resolve("checkpoints"));
@@ -251,7 +249,6 @@ class GroupHostTest {
 
     @Test
     void aNodeThatStopsHandsItsGroupsToTheOthers() throws IOException {
-        isPlanned = false; // as during an upgrade
         start(3);
         await().atMost(Duration.ofSeconds(30)).until(this::isSettled);
         mayChange = false;

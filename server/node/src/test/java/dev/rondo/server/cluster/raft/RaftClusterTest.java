@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
@@ -75,7 +76,7 @@ class RaftClusterTest {
     void prepare(@TempDir Path dataFolder) throws StartException {
         service = new ClusterService(
                 SELF,
-                NodeIdFile.open(dataFolder),
+                NodeIdFile.open(dataFolder, "", ProtocolVersions.SUPPORTED),
                 databases.get(0),
                 new TombstoneBudget(),
                 () -> 0,
@@ -103,7 +104,7 @@ class RaftClusterTest {
                 clock,
                 folder,
                 List.of(),
-                () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5), true),
+                () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5)),
                 null,
                 isBehind -> {},
                 failures::add);

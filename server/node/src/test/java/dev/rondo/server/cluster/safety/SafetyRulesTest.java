@@ -24,7 +24,6 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,10 +33,8 @@ class SafetyRulesTest {
 
     private final List<Member> members = new ArrayList<>();
     private final Map<NodeId, NodeReport> reports = new HashMap<>();
-    private Set<NodeId> outdated = Set.of();
     private WhatIf forecast = FITS;
     private List<NodeId> voters = List.of();
-    private int minNodes = 1;
 
     /** Makes a node for each letter, which is its zone. Node 0 serves all slots. */
     private void cluster(String zones, int owners, int... inSync) {
@@ -68,12 +65,10 @@ class SafetyRulesTest {
         return SafetyRules.judge(new Survey(
                 members,
                 reports,
-                outdated,
                 redundancy == QUORUM
                         ? PeerTable.table(1, members, Collections.nCopies(SlotGroups.GROUPS, voters))
                         : SlotTable.ofOne(1, members.get(0)),
                 redundancy,
-                minNodes,
                 lost -> lost.contains(id(0)) ? forecast : FITS));
     }
 
@@ -185,18 +180,5 @@ class SafetyRulesTest {
         reports.remove(id(0));
         assertEquals(
                 "16384 slots have no primary that answers.", verdict(REPLICA, 0).leaveRefusal());
-    }
-
-    @Test
-    void anUnfinishedUpgradeIsNamed() {
-        cluster("aaa", 3, 0, 1, 2);
-        minNodes = 3;
-        assertEquals(
-                "The cluster needs 3 nodes until its upgrade is finished.",
-                verdict(QUORUM, 0).leaveRefusal());
-        outdated = Set.of(id(2));
-        assertEquals(
-                List.of("n2:1 runs an older release, which can't report on its slots."),
-                judge(QUORUM).sentences());
     }
 }

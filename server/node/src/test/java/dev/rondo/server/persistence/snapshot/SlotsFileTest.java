@@ -51,7 +51,7 @@ class SlotsFileTest {
     private final Slot slot = slots(databases).get(0);
 
     private static Databases empty() {
-        return Databases.sharded(1, BuiltIns.TYPES, () -> true);
+        return Databases.sharded(1, BuiltIns.TYPES);
     }
 
     private static List<Slot> slots(Databases of) {

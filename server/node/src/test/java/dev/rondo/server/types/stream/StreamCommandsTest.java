@@ -5,18 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.command.CommandRunner;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.PrimaryAndReplica;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.keyspace.ClearedEntries;
 import dev.rondo.server.keyspace.CopyOnWriteView;
-import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -155,21 +151,6 @@ class StreamCommandsTest {
         });
         run(command);
         assertArrayEquals(before, kept.get(0));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "XADD {t} IDMPAUTO p * f v, true",
-        "XTRIM {t} MAXLEN 1 ACKED, true",
-        "XTRIM {t} MAXLEN 1 KEEPREF, false",
-        "XDELEX {t} DELREF IDS 1 1, false"
-    })
-    void onlyNewEffectsWaitForTheEndOfAnUpgrade(String command, boolean isRefused) {
-        CommandRunner runner = new CommandRunner(
-                new CommandTable(StreamType.STREAM.commands()),
-                Databases.sharded(1, BuiltIns.TYPES, () -> false),
-                (effects, atMs) -> {});
-        assertEquals(isRefused, runner.run(1, command.split(" ")).contains("upgrade finish"));
     }
 
     @Test

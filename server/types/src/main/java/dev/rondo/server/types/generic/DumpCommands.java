@@ -17,10 +17,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.rdb.DumpPayload;
-import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
-import dev.rondo.server.rdb.RdbReader;
-import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 
@@ -110,10 +107,9 @@ final class DumpCommands {
         if (value instanceof Value collection) {
             collection.fit(call.limits());
         }
-        if (!call.mustObey() && !call.databases().isUpgraded()) {
-            payload = forOlderNodes(call, value, payload.length);
-        } else if (DumpPayload.lacksChecksum(payload)) { // Valkey and Redis 7 would refuse the effect
-            payload = encoded(call, value, payload.length);
+        if (DumpPayload.lacksChecksum(payload)) { // Valkey and Redis 7 would refuse the effect
+            call.requireWorkingRoom(2L * payload.length);
+            payload = DumpPayload.of(value);
         }
         long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.agreedNowMs();
         DataType<?> former = call.typeOf(call.slotOf(key), key);
@@ -132,20 +128,6 @@ final class DumpCommands {
             call.propagate(RESTORE, key, Ascii.decimal(expireAtMs), payload, REPLACE, ABSTTL);
         }
         call.reply().ok();
-    }
-
-    /** The client's payload may have an encoding that older nodes can't read. Ours is the oldest that fits. */
-    private static byte[] forOlderNodes(Call call, Object value, int givenBytes) {
-        int type = RdbWriter.typeOf(value);
-        if (type == ModuleId.RDB_TYPE || type > RdbReader.LAST_TYPE_OF_REDIS_7) {
-            call.requireUpgradedCluster();
-        }
-        return encoded(call, value, givenBytes);
-    }
-
-    private static byte[] encoded(Call call, Object value, int givenBytes) {
-        call.requireWorkingRoom(2L * givenBytes);
-        return DumpPayload.of(value);
     }
 
     private static void mark(Call call, Entry entry, Options options) {

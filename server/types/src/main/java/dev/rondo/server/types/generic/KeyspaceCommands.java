@@ -119,12 +119,10 @@ final class KeyspaceCommands {
         Database database = call.database();
         Predicate<Slot> mayHoldKeys = slot -> (all ? slot.mayHaveKeys() : database.mayHaveKeys(slot))
                 || slot.deletions().mayOthersHaveMore();
-        // Older nodes can only empty a whole slot. But other nodes may know already that the upgrade is finished.
-        boolean mayHaveOldNodes = !call.databases().isUpgraded();
         try {
             call.servedSlots().changeEach(call.keyspace(), mayHoldKeys, slot -> {
                 if (mayHoldKeys.test(slot)) {
-                    call.flush(slot, all || mayHaveOldNodes && database.size(slot) == slot.size());
+                    call.flush(slot, all);
                 }
             });
         } finally { // also if only some slots were flushed: at a parked slot, the command starts again

@@ -257,9 +257,6 @@ final class GeoQuery {
         if (any && count == 0) {
             throw new CommandException("ERR the ANY argument requires COUNT argument");
         }
-        if (polygon != null && target != null) {
-            call.requireUpgradedCluster();
-        }
         if (polygon != null && set != null && !call.mustObey() && polygon.comparisons(set) > MAX_COMPARISONS) {
             throw new CommandException("ERR too much work: the polygon has too many vertices for so many members");
         }

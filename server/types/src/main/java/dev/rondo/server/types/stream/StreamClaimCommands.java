@@ -45,7 +45,7 @@ final class StreamClaimCommands {
                         .tips("nondeterministic_output")
                         .runs(StreamClaimCommands::claimNext),
                 command("xnack", -7)
-                        .flags(Flag.WRITE, Flag.FAST, Flag.NEW_EFFECT)
+                        .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
                         .runs(StreamClaimCommands::release));

@@ -22,12 +22,12 @@ final class StreamProducerCommands {
     static List<CommandSpec> commands() {
         return List.of(
                 command("xcfgset", -2)
-                        .flags(Flag.WRITE, Flag.FAST, Flag.NEW_EFFECT)
+                        .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
                         .runs(StreamProducerCommands::configure),
                 command("xidmprecord", 5)
-                        .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST, Flag.NEW_EFFECT)
+                        .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
                         .runs(StreamProducerCommands::record));
@@ -41,9 +41,7 @@ final class StreamProducerCommands {
         StreamValue stream = StreamCommands.valueOf(entry);
         int seconds = call.limits().streamIdmpSeconds();
         int messages = call.limits().streamIdmpMessages();
-        if (!call.isApplying()
-                && call.databases().isUpgraded()
-                && !stream.producers().hasSettings(seconds, messages)) {
+        if (!call.isApplying() && !stream.producers().hasSettings(seconds, messages)) {
             stream.editProducers().configure(seconds, messages);
             call.propagate(StreamEffects.configure(entry.name(), seconds, messages));
         }

@@ -46,14 +46,10 @@ record StreamTrimOptions(
     }
 
     private static StreamTrimOptions of(Call call, boolean adds) {
-        StreamTrimOptions options = new Parser(call.arguments(), adds, call.mustObey(), call.limits()).parse();
-        if (options.needsRedis8()) {
-            call.requireUpgradedCluster();
-        }
-        return options;
+        return new Parser(call.arguments(), adds, call.mustObey(), call.limits()).parse();
     }
 
-    /** Whether the effects include a command or an option that older servers lack. */
+    /** Whether the effects include a command or an option that servers before Redis 8 lack. */
     boolean needsRedis8() {
         return message != null || trim != null && trim.policy() != DeletePolicy.KEEPREF;
     }

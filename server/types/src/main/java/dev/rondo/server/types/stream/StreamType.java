@@ -60,16 +60,11 @@ public enum StreamType implements TypeDefinition<StreamValue> {
         }
     }
 
-    /**
-     * Adds nothing for unused producers, so that older nodes get the same digest. Leaves out the messages, because each
-     * node frees them by its own clock. Their counter shows if one was missed.
-     */
+    /** Leaves out the messages, because each node frees them by its own clock. Their counter shows a missed one. */
     private static void digestProducers(StreamProducers producers, ValueDigest digest) {
-        if (producers.isUsed()) {
-            digest.number(producers.durationSeconds());
-            digest.number(producers.maxMessages());
-            digest.number(producers.added());
-        }
+        digest.number(producers.durationSeconds());
+        digest.number(producers.maxMessages());
+        digest.number(producers.added());
     }
 
     /** Leaves out when the consumers were last seen. Replicas don't get every update of these times. */

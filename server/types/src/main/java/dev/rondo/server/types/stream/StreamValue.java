@@ -383,7 +383,7 @@ public final class StreamValue extends Value {
         advance(group, id, group.lastId().isBefore(firstId) || isDeletedFrom(group.lastId()));
     }
 
-    /** Like {@link #deliver}, by the rule of Redis 7.2. Older nodes use it, and don't propagate the counter. */
+    /** Like {@link #deliver}, by the rule of Redis 7.2. Such a source does not propagate the counter. */
     void replayDelivery(StreamGroup group, StreamId id) {
         advance(group, id, isDeletedFrom(id));
     }

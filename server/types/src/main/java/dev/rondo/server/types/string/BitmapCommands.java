@@ -165,9 +165,6 @@ final class BitmapCommands {
         if (operation.comparesFirst() && call.count() == 4) {
             throw new CommandException("ERR BITOP " + operation + " must be called with at least two source keys.");
         }
-        if (operation.comparesFirst() || operation == Operation.ONE) {
-            call.requireUpgradedCluster();
-        }
         RepeatedKeys.check(call, 3, call.count());
         List<StringBytes> operands = new ArrayList<>();
         for (int i = 3; i < call.count(); i++) {

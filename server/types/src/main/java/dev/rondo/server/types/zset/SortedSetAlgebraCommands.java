@@ -117,9 +117,6 @@ final class SortedSetAlgebraCommands {
         switch (use) {
             case COUNT -> call.reply().integer(intersectionSize(inputs, options.limit));
             case STORE -> {
-                if (options.aggregate == Aggregate.COUNT) {
-                    call.requireUpgradedCluster();
-                }
                 SortedSetValue result = result(call, operation, inputs, options.aggregate);
                 result.fit(call.limits());
                 SortedSetRangeCommands.store(

@@ -69,7 +69,7 @@ public record GroupPlacement(
                         .distinct()
                         .count()
                 == planned;
-        if (!areAllThere || !plan.mayShrink() && planned < HashedPlan.VOTERS) {
+        if (!areAllThere) {
             return Stream.empty();
         }
         long inSync = voters.stream().filter(caughtUp::contains).count();

@@ -39,11 +39,6 @@ public record GroupPlan(long epoch, List<List<Long>> groups) {
                         .toList());
     }
 
-    /** Whether groups may shrink to this plan. A {@link HashedPlan} also lacks the nodes that may still return. */
-    boolean mayShrink() {
-        return epoch > 0;
-    }
-
     /** The plan that replaces this one; this plan if nothing changes. */
     GroupPlan followedBy(List<List<Long>> next) {
         return next.equals(groups)

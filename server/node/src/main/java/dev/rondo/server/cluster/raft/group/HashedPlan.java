@@ -8,11 +8,10 @@ import java.util.stream.IntStream;
 
 /**
  * A plan that depends only on the numbers of the nodes: {@link #VOTERS} voters for each group, spread evenly. It gives
- * the groups of a new cluster their first members, and places the groups of cluster version 1. All versions of the
- * program must get the same result, so this function must never change.
+ * the groups of a new cluster their first members, so all founders must get the same result.
  *
- * <p>Each group first gets the nodes that suit it best (rendezvous hashing), so few groups move when a node comes or
- * goes. Then nodes with too many replicas give some to nodes with too few.
+ * <p>Each group first gets the nodes that suit it best (rendezvous hashing). Then nodes with too many replicas
+ * give some to nodes with too few.
  */
 public final class HashedPlan {
     /** The number of voters of a group, if there are as many nodes. */
@@ -24,8 +23,6 @@ public final class HashedPlan {
     private final long[] nodes;
     /** The nodes of each group as indexes, the one that suits best first. */
     private final int[][] replicas = new int[GROUPS][];
-
-    private final int[] leaders = new int[GROUPS];
 
     private HashedPlan(long[] nodes) {
         this.nodes = nodes;
@@ -41,7 +38,6 @@ public final class HashedPlan {
         while (movesOneReplica()) {
             // until all nodes have about as many
         }
-        spreadLeaders();
     }
 
     /** Makes the plan for these nodes, of which there must be one at least. It has no epoch. */
@@ -53,10 +49,7 @@ public final class HashedPlan {
     }
 
     private List<Long> voters(int group) {
-        return IntStream.concat(IntStream.of(leaders[group]), Arrays.stream(replicas[group]))
-                .distinct()
-                .mapToObj(node -> nodes[node])
-                .toList();
+        return Arrays.stream(replicas[group]).mapToObj(node -> nodes[node]).toList();
     }
 
     /** How little a node suits a group: a mix of both numbers (the finalizer of SplitMix64). */
@@ -66,8 +59,6 @@ public final class HashedPlan {
         mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
         return mixed ^ (mixed >>> 31);
     }
-
-    // ---- replicas ----
 
     /** Moves a replica from the fullest node to the emptiest one. Returns false if they have about as many. */
     private boolean movesOneReplica() {
@@ -99,49 +90,5 @@ public final class HashedPlan {
 
     private boolean has(int group, int node) {
         return Arrays.stream(replicas[group]).anyMatch(each -> each == node);
-    }
-
-    // ---- leaders ----
-
-    /** Chooses leaders as a matching of groups to nodes that can lead so many groups each (Kuhn's algorithm). */
-    private void spreadLeaders() {
-        Arrays.fill(leaders, NOBODY);
-        int[] led = new int[nodes.length];
-        int share = GROUPS / nodes.length;
-        for (int max = share; max <= share + 1; max++) {
-            for (int group = 0; group < GROUPS; group++) {
-                if (leaders[group] == NOBODY) {
-                    findsLeader(group, max, led, new boolean[nodes.length]);
-                }
-            }
-        }
-        for (int group = 0; group < GROUPS; group++) {
-            leaders[group] = leaders[group] == NOBODY ? replicas[group][0] : leaders[group];
-        }
-    }
-
-    /** Gives a group a leader, if necessary by giving other groups other leaders. */
-    private boolean findsLeader(int group, int max, int[] led, boolean[] tried) {
-        for (int node : replicas[group]) {
-            if (!tried[node]) {
-                tried[node] = true;
-                if (led[node] < max || hasRoom(node, max, led, tried)) {
-                    leaders[group] = node;
-                    led[node]++;
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private boolean hasRoom(int node, int max, int[] led, boolean[] tried) {
-        for (int group = 0; group < GROUPS; group++) {
-            if (leaders[group] == node && findsLeader(group, max, led, tried)) {
-                led[node]--;
-                return true;
-            }
-        }
-        return false;
     }
 }

@@ -17,10 +17,6 @@ public interface PeerSender {
         CHECKPOINT_PART,
         /** A message about a transaction over several slots. */
         TRANSACTION,
-        /** The function libraries of a node. See {@code LegacyLibraries}. */
-        LIBRARIES,
-        /** Says that the libraries are on disk. */
-        LIBRARIES_KEPT,
         /** Says that the sender leaves the cluster for good. */
         RETIRING,
         /** A former primary of a replicated server takes back the writes that were not committed. */

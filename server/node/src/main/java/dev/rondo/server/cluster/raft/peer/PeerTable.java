@@ -5,7 +5,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
-import dev.rondo.server.cluster.raft.group.HashedPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,8 +30,8 @@ public final class PeerTable {
     /** A node that was silent for longer gets as much time to recover. */
     static final long RECOVERY_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The newest message of a node, when the node has recovered from its last silence, and how long that was. */
-    private record Heard(Heartbeat heartbeat, long atNs, long recoveredNs, long silenceNs) {}
+    /** The newest message of a node, and when the node has recovered from its last silence. */
+    private record Heard(Heartbeat heartbeat, long atNs, long recoveredNs) {}
 
     /** The last known leader of a group, and when it has said that it leads. */
     private record Leader(long term, long node, List<Long> others, Heartbeat.Condition condition, long atNs) {}
@@ -43,11 +42,6 @@ public final class PeerTable {
     private final Map<Long, NodeId> nodes = new HashMap<>();
     /** When each member of the cluster was last heard, by this node or another one. */
     private final Map<Long, Long> seenNs = new HashMap<>();
-    /**
-     * The same, but a heartbeat after a silence counts as if it had waited in a socket during all of it. Otherwise a
-     * node that has paused would count a dead one for longer than the others do.
-     */
-    private final Map<Long, Long> surelySeenNs = new HashMap<>();
 
     /** When each node last said that it retires. It counts again if it is still heard {@link #RETIRING_NS} later. */
     private final Map<Long, Long> retiredNs = new HashMap<>();
@@ -100,19 +94,15 @@ public final class PeerTable {
     /** Takes a heartbeat of a node, which can be this one. */
     public synchronized void heard(NodeId from, Heartbeat heartbeat) {
         long nowNs = nanoTime.getAsLong();
-        Heard last = heard.getOrDefault(from, new Heard(heartbeat, nowNs, nowNs, 0));
-        long silenceNs = nowNs - last.atNs;
-        Heard now = silenceNs > RECOVERY_NS
-                ? new Heard(heartbeat, nowNs, nowNs + RECOVERY_NS, silenceNs)
-                : new Heard(heartbeat, nowNs, last.recoveredNs, last.silenceNs);
-        heard.put(from, now);
+        Heard last = heard.getOrDefault(from, new Heard(heartbeat, nowNs, nowNs));
+        long recoveredNs = nowNs - last.atNs > RECOVERY_NS ? nowNs + RECOVERY_NS : last.recoveredNs;
+        heard.put(from, new Heard(heartbeat, nowNs, recoveredNs));
         nodes.put(number(from), from);
         if (heartbeat.member() != null) {
-            noteSeen(number(from), nowNs, 0);
+            noteSeen(number(from), nowNs);
         }
-        long maxDelayNs = nowNs - now.recoveredNs < 0 ? now.silenceNs : 0;
         for (Heartbeat.Seen each : heartbeat.seen()) {
-            noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs()), maxDelayNs);
+            noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs()));
         }
         for (Heartbeat.Led led : heartbeat.led()) {
             Leader known = leaders[led.group()];
@@ -124,9 +114,8 @@ public final class PeerTable {
         }
     }
 
-    private void noteSeen(long node, long atNs, long maxDelayNs) {
+    private void noteSeen(long node, long atNs) {
         seenNs.merge(node, atNs, PeerTable::later);
-        surelySeenNs.merge(node, atNs - maxDelayNs, PeerTable::later);
     }
 
     private static Long later(Long oneNs, Long otherNs) {
@@ -174,36 +163,6 @@ public final class PeerTable {
             }
         }
         return seen;
-    }
-
-    /**
-     * The numbers of the nodes that count in the {@link HashedPlan}. All nodes must agree on them, or they would move
-     * the groups back and forth. So a node counts if any node has heard it within the last {@code maxAgeNs}
-     * nanoseconds. After a restart of the whole cluster, the members of the groups count too, because they may still
-     * come. A node that {@linkplain #retires retires} does not count, if enough others do.
-     */
-    public synchronized Set<Long> counted(long maxAgeNs) {
-        long nowNs = nanoTime.getAsLong();
-        Set<Long> counted = new HashSet<>();
-        surelySeenNs.forEach((node, atNs) -> {
-            if (nowNs - atNs <= maxAgeNs) {
-                counted.add(node);
-            }
-        });
-        if (nowNs - startedNs <= maxAgeNs) {
-            Set<Long> unseen = new HashSet<>();
-            for (Leader leader : leaders) {
-                if (leader != null) {
-                    unseen.add(leader.node);
-                    unseen.addAll(leader.others);
-                }
-            }
-            unseen.removeAll(seenNs.keySet());
-            counted.addAll(unseen);
-        }
-        Set<Long> staying = new HashSet<>(counted);
-        staying.removeIf(this::isRetired);
-        return staying.size() >= HashedPlan.VOTERS ? staying : counted;
     }
 
     /** The time since any node has heard a member; since the start of this node if it knows nothing of that. */

@@ -200,34 +200,18 @@ class PeerTableTest {
         return Stream.of(nodes).map(PeerTable::number).collect(Collectors.toSet());
     }
 
-    /** With another set of nodes than the others, it would move their groups, and they would move them back. */
     @Test
-    void aNodeThatStartsLaterCountsTheSameNodesAsTheOthers() {
+    void aNodeThatStartsLaterLearnsSinceWhenAnotherIsSilent() {
         PeerTable other = new PeerTable(TWO, SlotGroups.GROUPS, () -> nowNs);
         other.heard(THREE, heartbeat(THREE));
         nowNs += MAX_AGE_NS / 2;
         PeerTable restarted = new PeerTable(SELF, SlotGroups.GROUPS, () -> nowNs);
         restarted.heard(SELF, heartbeat(SELF));
         tellWhomItHasSeen(other, TWO, restarted);
-        assertEquals(numbers(SELF, TWO, THREE), restarted.counted(MAX_AGE_NS), "the dead node may return");
+        assertEquals(numbers(SELF, TWO, THREE), Set.copyOf(restarted.alive(MAX_AGE_NS)));
 
         nowNs += MAX_AGE_NS / 2 + 1;
-        tellWhomItHasSeen(other, TWO, restarted);
-        restarted.heard(SELF, heartbeat(SELF));
-        restarted.heard(TWO, heartbeat(TWO, led(0, 5, TWO, THREE)));
-        assertEquals(Set.of(), other.counted(MAX_AGE_NS));
-        assertEquals(
-                numbers(SELF, TWO), restarted.counted(MAX_AGE_NS), "it is replaced, though a group still names it");
-    }
-
-    @Test
-    void afterAnOutageTheMembersOfTheGroupsCountBeforeTheyAreThere() {
-        peerTable.heard(SELF, heartbeat(SELF, led(0, 5, SELF, ONE)));
-        peerTable.heard(TWO, heartbeat(TWO, led(1, 5, TWO, THREE)));
-        assertEquals(numbers(SELF, ONE, TWO, THREE), peerTable.counted(MAX_AGE_NS));
-        nowNs += MAX_AGE_NS + 1;
-        peerTable.heard(SELF, heartbeat(SELF, led(0, 5, SELF, ONE)));
-        assertEquals(numbers(SELF), peerTable.counted(MAX_AGE_NS), "they had enough time");
+        assertEquals(numbers(SELF, TWO), Set.copyOf(restarted.alive(MAX_AGE_NS)));
     }
 
     @Test
@@ -239,27 +223,9 @@ class PeerTableTest {
     }
 
     @Test
-    void newsThatHasWaitedDuringAPauseDoesNotReviveADeadNode() {
-        List<Heartbeat.Seen> seen = List.of(new Heartbeat.Seen(PeerTable.number(THREE), 1));
-        Heartbeat heartbeat = new Heartbeat(
-                "cluster", member(TWO), List.of(), 0, heartbeat(TWO).departures(), List.of(), seen);
-        peerTable.heard(TWO, heartbeat);
-        nowNs += 5 * MAX_AGE_NS;
-        peerTable.heard(TWO, heartbeat);
-        peerTable.heard(TWO, heartbeat);
-        assertEquals(numbers(TWO), peerTable.counted(MAX_AGE_NS));
-        assertEquals(numbers(TWO, THREE), peerTable.counted(6 * MAX_AGE_NS), "the news is only taken for older");
-        assertTrue(peerTable.wasHeardAfter(THREE, nowNs - MAX_AGE_NS), "requests may wait for an election");
-
-        nowNs += PeerTable.RECOVERY_NS;
-        peerTable.heard(TWO, heartbeat);
-        assertEquals(numbers(TWO, THREE), peerTable.counted(MAX_AGE_NS), "this news is fresh");
-    }
-
-    @Test
     void aNodeWithoutAnIdentityDoesNotCount() {
         peerTable.heard(ONE, new Heartbeat("", null, List.of(), 0, List.of()));
-        assertEquals(Set.of(), peerTable.counted(MAX_AGE_NS));
+        assertEquals(List.of(), peerTable.alive(MAX_AGE_NS));
         assertEquals(List.of(), peerTable.seen(MAX_AGE_NS));
     }
 
@@ -302,16 +268,14 @@ class PeerTableTest {
     }
 
     @Test
-    void aNodeThatRetiresCountsOnlyWhileTooFewOthersDo() {
-        Stream.of(SELF, ONE, TWO).forEach(node -> peerTable.heard(node, heartbeat(node)));
+    void aNodeIsRetiredUntilItIsStartedAgain() {
         peerTable.retires(PeerTable.number(ONE));
-        assertEquals(numbers(SELF, ONE, TWO), peerTable.counted(MAX_AGE_NS));
-        peerTable.heard(THREE, heartbeat(THREE));
-        assertEquals(numbers(SELF, TWO, THREE), peerTable.counted(MAX_AGE_NS));
+        peerTable.heard(ONE, heartbeat(ONE));
+        assertTrue(peerTable.isRetired(PeerTable.number(ONE)));
 
         nowNs += 10_000 * MS;
-        Stream.of(SELF, ONE, TWO, THREE).forEach(node -> peerTable.heard(node, heartbeat(node)));
-        assertEquals(numbers(SELF, ONE, TWO, THREE), peerTable.counted(MAX_AGE_NS), "it was started again");
+        peerTable.heard(ONE, heartbeat(ONE));
+        assertFalse(peerTable.isRetired(PeerTable.number(ONE)));
     }
 
     @Test

@@ -2,32 +2,44 @@ package dev.rondo.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.bootstrap.process.HeapWatch;
 import dev.rondo.server.bootstrap.process.SeparateJvm;
 import dev.rondo.server.cli.Rondo;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.PortProbe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /** A node that has run out of heap ends, and says why. */
 class OutOfHeapTest {
     private static final String SENTENCE = "has run out of memory";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
+    /** Each failed allocation stops all threads for several collections. In the pause after it, the node can run. */
+    private static final long PAUSE_NS = 200_000_000;
+
     private static volatile Object @Nullable [] ballast;
 
     @TempDir
@@ -44,6 +56,13 @@ class OutOfHeapTest {
     @Test
     void anEmbeddedNodeStopsAndLeavesItsJvmAlive() throws IOException, InterruptedException {
         String output = SeparateJvm.outputOf(Embedded.class, 0, CLASS_PATH, folder, "-XX:+UseG1GC", "-Xmx48m");
+        assertTrue(output.contains(SENTENCE), output);
+        assertFalse(output.contains("in thread \"watchdog\""), "the watchdog survives a full heap: " + output);
+    }
+
+    @Test
+    void anEmbeddedNodeFinishesItsStopWhenMemoryReturns() throws IOException, InterruptedException {
+        String output = SeparateJvm.outputOf(Greedy.class, 0, CLASS_PATH, folder, "-XX:+UseSerialGC", "-Xmx48m");
         assertTrue(output.contains(SENTENCE), output);
     }
 
@@ -66,16 +85,25 @@ class OutOfHeapTest {
         }
     }
 
-    /** After one error, the collector may find a free region again. The node would then rightly go on. */
-    private static void fillTheHeap() {
-        int failuresInARow = 0;
-        while (failuresInARow < 2) {
-            try {
-                ballast = new Object[] {ballast, new byte[4096]};
-                failuresInARow = 0;
-            } catch (OutOfMemoryError e) {
-                failuresInARow++;
+    /**
+     * Fills the heap, and keeps it full. Filling it once is not enough: a later collection may find a free region
+     * again, and the node then rightly goes on.
+     */
+    private static void keepTheHeapFull(BooleanSupplier goesOn) {
+        LockSupport.parkNanos(0); // the first use of a class needs memory
+        while (goesOn.getAsBoolean()) {
+            if (!takeMemory()) {
+                LockSupport.parkNanos(PAUSE_NS);
             }
+        }
+    }
+
+    private static boolean takeMemory() {
+        try {
+            ballast = new Object[] {ballast, new byte[4096]};
+            return true;
+        } catch (OutOfMemoryError e) {
+            return false;
         }
     }
 
@@ -89,22 +117,56 @@ class OutOfHeapTest {
                     .set("dir", System.getProperty("dir"));
             NodeLifecycle node = Rondo.prepare(config, System.nanoTime());
             node.open();
-            fillTheHeap();
-            node.awaitStop();
+            keepTheHeapFull(() -> true);
         }
     }
 
+    /** Leaves the node the memory that it has kept for its stop. */
     public static final class Embedded {
         private Embedded() {}
 
-        public static void main(String[] arguments) throws InterruptedException {
-            PlainNode node = new PlainNode();
+        public static void main(String[] arguments) throws InterruptedException, StartException {
+            RondoServer node = startEmbedded();
             int port = node.port();
-            new Thread(OutOfHeapTest::fillTheHeap).start();
+            new Thread(() -> keepTheHeapFull(node::isRunning)).start();
             int exitCode = node.awaitStop();
             ballast = null;
             assertEquals(1, exitCode);
             assertThrows(UncheckedIOException.class, () -> WireClient.to(port));
         }
+    }
+
+    /** Takes that memory too, as soon as the stop begins. The JVM ends only if the node ends its threads later. */
+    public static final class Greedy extends AppenderBase<ILoggingEvent> {
+        private Greedy() {}
+
+        public static void main(String[] arguments) throws InterruptedException, StartException {
+            RondoServer node = startEmbedded();
+            int port = node.port();
+            Greedy greedy = new Greedy();
+            greedy.start();
+            ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).addAppender(greedy);
+            new Thread(() -> keepTheHeapFull(node::isRunning)).start();
+            int exitCode = node.awaitStop();
+            ballast = null;
+            assertEquals(1, exitCode);
+            await().atMost(Duration.ofSeconds(30)).until(() -> PortProbe.isFree(port));
+        }
+
+        @Override
+        protected void append(ILoggingEvent event) {
+            if (event.getMessage().equals(HeapWatch.SENTENCE)) {
+                while (takeMemory()) {
+                    // until nothing is left
+                }
+            }
+        }
+    }
+
+    private static RondoServer startEmbedded() throws StartException {
+        return RondoServer.builder()
+                .set("cluster-enabled", "no")
+                .set("io-threads", "2")
+                .start();
     }
 }

@@ -77,7 +77,10 @@ public final class RondoServer implements AutoCloseable {
         node.allowRestart(() -> null);
     }
 
-    /** Waits until the node has stopped and returns the exit code of its process. */
+    /**
+     * Waits until the node has stopped and returns the exit code of its process. If the heap is too full even for the
+     * stop, this method returns earlier, and the node finishes its stop when there is memory again.
+     */
     public int awaitStop() throws InterruptedException {
         return node.awaitStop();
     }

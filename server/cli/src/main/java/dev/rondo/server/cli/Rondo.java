@@ -96,6 +96,8 @@ public final class Rondo {
         // thread of a library must not end without a log entry.
         System.setProperty("jdk.tls.rejectClientInitiatedRenegotiation", "true");
         Thread.setDefaultUncaughtExceptionHandler(Rondo::threadEnded);
+        // Removes nothing, but loads the JVM's classes for its end. Runtime.halt could not load them into a full heap.
+        Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
         NodeLifecycle server = NodeLifecycle.prepare(config, TestHooks.NONE, startNs);
         server.ownJvm(Rondo::haltOutOfHeap);
         return server;

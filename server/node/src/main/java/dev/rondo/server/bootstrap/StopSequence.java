@@ -23,9 +23,10 @@ import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.psync.Following;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,10 @@ final class StopSequence {
     private static final long DRAIN_TIMEOUT_MS = 5_000;
     private static final long REFUSED_STOP_TIMEOUT_S = 30;
     private static final long MS_PER_S = 1000;
+    /** If a step lacks memory for this time, those who wait for the stop go on. They may be able to free some. */
+    private static final long MEMORY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+
+    private static final String STEP_FAILED = "A part of the node did not end in order";
 
     private final Config config;
     private final DataDirectory directory;
@@ -65,8 +70,11 @@ final class StopSequence {
     private final HeapWatch heapWatch;
     private final Watchdog watchdog;
     private final Departure departure;
+    // Both are made in advance, while there is memory.
+    private final Runnable outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
+    private final Runnable[] outOfHeapSteps;
     private final CountDownLatch stopped = new CountDownLatch(1);
-    private final AtomicBoolean closing = new AtomicBoolean();
+    private volatile boolean closing;
     private volatile Runnable afterwards = () -> {};
     private volatile Supplier<@Nullable String> restartRefusal = () -> "It runs inside another program.";
     private volatile int exitCode;
@@ -106,6 +114,7 @@ final class StopSequence {
         this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
         this.departure = new Departure(raft, gracefulLeave, this::leaveTimeoutMs, this::close);
+        this.outOfHeapSteps = steps(0, ClusterService::crash).toArray(Runnable[]::new);
     }
 
     private long leaveTimeoutMs() {
@@ -114,7 +123,14 @@ final class StopSequence {
 
     /** Whether the stop has begun. */
     boolean isClosing() {
-        return closing.get();
+        return closing || heapWatch.isEnding();
+    }
+
+    /** Returns true for the first caller. An AtomicBoolean would need memory for its first use. */
+    private synchronized boolean beginClosing() {
+        boolean isFirst = !closing;
+        closing = true;
+        return isFirst;
     }
 
     /** Why the node has stopped by itself, as a sentence; null if it has not. */
@@ -139,16 +155,33 @@ final class StopSequence {
         return heapWatch;
     }
 
-    /** Stops the node without a handover, which would need memory. The JVM goes on. */
+    /**
+     * Stops the node without a handover, which would need memory. The JVM goes on. A step that lacks memory is repeated
+     * until it has some. Otherwise the node would keep its ports and threads for ever.
+     */
     private void stopOutOfHeap() {
         stopReason = HeapWatch.SENTENCE;
         exitCode = 1;
-        try {
-            end(() -> log.error(HeapWatch.SENTENCE));
-            crash(0);
-        } catch (OutOfMemoryError e) { // those who wait must learn of the end nevertheless
+        boolean isFirst = beginClosing();
+        endWithMemory(outOfHeapNotice);
+        if (isFirst) {
+            for (Runnable step : outOfHeapSteps) {
+                endWithMemory(step);
+            }
             stopped.countDown();
-            throw e;
+        }
+    }
+
+    private void endWithMemory(Runnable step) {
+        try {
+            long beganAtNs = System.nanoTime();
+            while (!heapWatch.tryToRun(step)) {
+                if (System.nanoTime() - beganAtNs > MEMORY_TIMEOUT_NS) {
+                    stopped.countDown();
+                }
+            }
+        } catch (RuntimeException | Error e) {
+            Guard.tell(log, STEP_FAILED, e);
         }
     }
 
@@ -210,7 +243,7 @@ final class StopSequence {
 
     /** Like {@link #close}. Sets exit code 1, unless the node was already stopping. */
     void closeAfterFailedStart() {
-        exitCode = closing.get() ? exitCode : 1;
+        exitCode = closing ? exitCode : 1;
         close();
         try {
             // A node that was refused stops on another thread. The caller may want to use its folder and ports.
@@ -241,17 +274,21 @@ final class StopSequence {
     /** See {@link NodeLifecycle#close}. */
     void close() {
         departure.overrule(); // so the handover below is never taken back
-        if (!closing.compareAndSet(false, true)) {
+        if (!beginClosing()) {
             return;
         }
-        if (cluster != null) {
-            long beganAtNs = System.nanoTime();
-            cluster.stopJoining();
-            scripts.hurry();
-            end(this::handOver);
-            end(() -> listener.finish(lastRepliesTimeoutMs(beganAtNs)));
+        try {
+            if (cluster != null) {
+                long beganAtNs = System.nanoTime();
+                end(cluster::stopJoining);
+                end(scripts::hurry);
+                end(this::handOver);
+                end(() -> listener.finish(lastRepliesTimeoutMs(beganAtNs)));
+            }
+            steps(DRAIN_TIMEOUT_MS, ClusterService::close).forEach(StopSequence::end);
+        } finally {
+            stopped.countDown();
         }
-        stopParts(DRAIN_TIMEOUT_MS, ClusterService::close);
     }
 
     /** A node of a replicated server uses what its handover has left of shutdown-timeout. */
@@ -276,46 +313,53 @@ final class StopSequence {
     /** See {@link NodeLifecycle#crash}. */
     void crash(long drainTimeoutMs) {
         departure.overrule();
-        if (closing.compareAndSet(false, true)) {
-            stopParts(drainTimeoutMs, ClusterService::crash);
+        if (beginClosing()) {
+            try {
+                steps(drainTimeoutMs, ClusterService::crash).forEach(StopSequence::end);
+            } finally {
+                stopped.countDown();
+            }
         }
     }
 
-    private void stopParts(long drainTimeoutMs, Consumer<ClusterService> leave) {
+    /** The steps that every stop has, in order. A step that has failed can be repeated. */
+    private List<Runnable> steps(long drainTimeoutMs, Consumer<ClusterService> leave) {
+        List<Runnable> steps = new ArrayList<>();
+        steps.add(departure::overrule);
         if (gracefulLeave != null) {
-            gracefulLeave.hurry(); // the thread of a departure may still wait
+            steps.add(gracefulLeave::hurry); // the thread of a departure may still wait
         }
         if (console != null) {
-            end(console::close);
+            steps.add(console::close);
         }
-        end(listener::close); // no client gets an answer from here on
-        end(following::close);
-        end(slowReplies::close);
+        steps.add(listener::close); // no client gets an answer from here on
+        steps.add(following::close);
+        steps.add(slowReplies::close);
         if (state != null) {
-            end(state::close);
+            steps.add(state::close);
         }
-        end(backups::close);
-        end(this::endScripts);
+        steps.add(backups::close);
+        steps.add(this::endScripts);
         if (raft != null) {
-            end(() -> raft.drain(drainTimeoutMs));
-            end(raft::close);
+            steps.add(() -> raft.drain(drainTimeoutMs));
+            steps.add(raft::close);
         }
         if (cluster != null) {
-            end(() -> cluster.drain(drainTimeoutMs));
-            end(() -> leave.accept(cluster));
+            steps.add(() -> cluster.drain(drainTimeoutMs));
+            steps.add(() -> leave.accept(cluster));
         }
-        saveLast(); // only now, since other nodes have handed over slots and writes until here
-        end(housekeeping::close);
-        end(heap::close);
-        end(heapWatch::close);
-        end(watchdog::close);
+        steps.add(this::saveLast); // only now, since other nodes have handed over slots and writes until here
+        steps.add(housekeeping::close);
+        steps.add(heap::close);
+        steps.add(heapWatch::close);
+        steps.add(watchdog::close);
         if (monitoring != null) {
-            end(monitoring::close);
+            steps.add(monitoring::close);
         }
-        release(directory);
-        end(afterwards);
-        log.info("Stopped");
-        stopped.countDown();
+        steps.add(() -> release(directory));
+        steps.add(() -> afterwards.run());
+        steps.add(() -> log.info("Stopped"));
+        return steps;
     }
 
     private void endScripts() {
@@ -347,6 +391,6 @@ final class StopSequence {
 
     /** Runs one step of the stop. If the step fails, the error is logged, and the next steps run nevertheless. */
     private static void end(Runnable part) {
-        Guard.run(log, "A part of the node did not end in order", part);
+        Guard.run(log, STEP_FAILED, part);
     }
 }

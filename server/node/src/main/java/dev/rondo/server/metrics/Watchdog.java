@@ -168,11 +168,10 @@ public final class Watchdog implements AutoCloseable {
     }
 
     private void lookOn(Consumer<Verdict> listener) {
+        // Made once: in the loop, it would need memory outside of the guard.
+        Runnable looking = () -> listener.accept(look(System.nanoTime()));
         while (!closed) {
-            Guard.run(
-                    log,
-                    "The threads of this node could not be looked at",
-                    () -> listener.accept(look(System.nanoTime())));
+            Guard.run(log, "The threads of this node could not be looked at", looking);
             LockSupport.parkNanos(PERIOD_NS);
         }
     }

@@ -34,6 +34,7 @@ public final class HeapWatch implements AutoCloseable {
     private final Thread thread = new Thread(this::watch, "heap-watch");
     private volatile Runnable end;
     private volatile boolean isClosed;
+    private volatile boolean isEnding;
 
     @SuppressWarnings("UnusedVariable") // it only keeps memory for the end
     private byte @Nullable [][] reserve = new byte[RESERVE_BYTES / PIECE_BYTES][PIECE_BYTES];
@@ -62,12 +63,38 @@ public final class HeapWatch implements AutoCloseable {
     private void watch() {
         for (int failures = 0; !isClosed; failures = isExhausted() ? failures + 1 : 0) {
             if (mustEnd(failures)) {
+                isEnding = true;
                 reserve = null;
                 end.run();
                 return;
             }
             LockSupport.parkNanos(PERIOD_NS);
         }
+    }
+
+    /** Whether this watch has decided that the node ends. */
+    public boolean isEnding() {
+        return isEnding;
+    }
+
+    /**
+     * Runs a step of the end if there is memory. Other threads of the JVM may have taken what was freed for the end.
+     * Libraries would swallow the error then, so this method tests the heap first. Only the action that ends the node
+     * may call it.
+     *
+     * @return false, after a pause, if the step has lacked memory and must be repeated
+     */
+    public boolean tryToRun(Runnable step) {
+        try {
+            if (!isExhausted()) {
+                step.run();
+                return true;
+            }
+        } catch (OutOfMemoryError e) {
+            // The caller repeats the step.
+        }
+        LockSupport.parkNanos(PERIOD_NS);
+        return false;
     }
 
     private boolean mustEnd(int failures) {

@@ -135,7 +135,8 @@ final class BusStack implements ProtocolStackConfigurator {
             boolean taken = e.getMessage() != null && e.getMessage().contains("in use");
             throw new IOException(
                     taken
-                            ? what + " is already in use"
+                            ? what + " is already in use; choose another --cluster-port,"
+                                    + " or stop the program that has it"
                             : "cannot listen on " + config.bindHost() + " for " + what + ": " + e.getMessage(),
                     e);
         }

@@ -105,8 +105,8 @@ class LeftoversTest {
     @Test
     void aStartThatFailsLeavesNoThread(@TempDir Path folder) throws ConfigException {
         Set<Thread> before = threads();
-        Config config = new Config() // neither port is bound
-                .set("port", "7999")
+        Config config = new Config()
+                .set("port", Integer.toString(PlainNode.freePort()))
                 .set("dir", folder.toString())
                 .set("aclfile", "missing.acl");
         assertThrows(StartException.class, () -> RondoServer.start(config));

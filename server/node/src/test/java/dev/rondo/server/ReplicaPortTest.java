@@ -150,7 +150,7 @@ class ReplicaPortTest {
     @Test
     void aServerWithoutAClusterHasNoCopies() {
         RondoServerBuilder plain =
-                RondoServer.builder().set("cluster-enabled", "no").set("replica-port", "7000");
+                RondoServer.builder().set("cluster-enabled", "no").set("replica-port", "" + PlainNode.freePort());
         assertTrue(assertThrows(StartException.class, plain::start).getMessage().contains("--replica-port"));
     }
 }

@@ -291,10 +291,7 @@ final class NodeAssembly {
     /** See {@link NodeLifecycle#check}. */
     void checkRestart(Config next) throws StartException {
         StartChecks.run(next);
-        BindAddresses addresses = BindAddresses.afterRestart(next, config);
-        if (next.form().hasPeers()) {
-            new ClusterAddress(next, addresses).checkBus();
-        }
+        BindAddresses.afterRestart(next, config);
         ConfiguredTls.check(next);
         next.renames().of(node().commands().commands());
         new ConfiguredUsers(next, new Users(), node().access().rules()).load();

@@ -119,7 +119,8 @@ public final class Transport implements AutoCloseable {
             String reason = String.valueOf(bound.cause().getMessage());
             throw new BindException(
                     reason.contains("in use")
-                            ? port + " is already in use"
+                            ? port + " is already in use; choose another --cluster-port,"
+                                    + " or stop the program that has it"
                             : "cannot listen on " + address.getHostString() + " for " + port + ": " + reason);
         }
         connector = new Connector(self, address, security);

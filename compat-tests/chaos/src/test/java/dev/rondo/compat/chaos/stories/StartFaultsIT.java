@@ -117,8 +117,9 @@ class StartFaultsIT {
                 "--join nowhere")) {
             String[] arguments = wrong.split(" ", -1);
             String named = arguments[0].equals("--join") ? arguments[1] : arguments[0];
-            try (ServerProcess node = RondoNodes.launchWith(RondoNodes.freePort(), RondoNodes.newFolder(), arguments)) {
+            try (ServerProcess node = start(RondoNodes.freePort(), arguments)) {
                 assertRefused(node, named);
+                assertFalse(Files.exists(node.folder().resolve("data")), wrong + " has made a data folder");
             }
         }
     }

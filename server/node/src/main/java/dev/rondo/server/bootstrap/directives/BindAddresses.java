@@ -31,9 +31,11 @@ public record BindAddresses(List<String> all) {
     private static final Map<String, String> LOOPBACK_OF_EVERY = Map.of("0.0.0.0", "127.0.0.1", "::", "::1");
 
     /**
-     * Checks that this node can listen on each address.
+     * Checks the directives about addresses and ports. Only then it checks that this node can listen on each address.
+     * So a wrong directive is reported whatever else runs on the machine, and no port is bound for it.
      *
-     * @throws StartException if this machine lacks an address that is not optional, or if the port is in use there
+     * @throws StartException if a directive is wrong, if this machine lacks an address that is not optional, or if a
+     *     port is in use there
      */
     public static BindAddresses of(Config config) throws StartException {
         return of(config, Set.of());
@@ -50,18 +52,23 @@ public record BindAddresses(List<String> all) {
         for (String word : config.get(Config.BIND)) {
             boolean isOptional = word.startsWith("-");
             String address = address(isOptional ? word.substring(1) : word);
-            if (isOptional && !canListen(address)) {
-                continue;
+            if (!isOptional || canListen(address)) {
+                all.add(address);
             }
-            for (int port : ports.keySet()) {
-                probe(address, ownPorts.contains(port) ? 0 : port);
-            }
-            all.add(address);
         }
         if (all.isEmpty()) {
             throw new StartException("--bind: a node must listen on one address at least");
         }
-        return new BindAddresses(List.copyOf(all));
+        BindAddresses addresses = new BindAddresses(List.copyOf(all));
+        if (config.form().hasPeers()) {
+            new ClusterAddress(config, addresses).checkBus();
+        }
+        for (String address : all) {
+            for (Map.Entry<Integer, String> port : ports.entrySet()) {
+                probe(address, ownPorts.contains(port.getKey()) ? 0 : port.getKey(), port.getValue());
+            }
+        }
+        return addresses;
     }
 
     /** The names of the directives by the ports that they open. */
@@ -114,11 +121,15 @@ public record BindAddresses(List<String> all) {
         return port;
     }
 
-    private static void probe(String address, int port) throws StartException {
+    private static void probe(String address, int port, String directive) throws StartException {
         try {
             PortProbe.check(new InetSocketAddress(address, port));
         } catch (IOException | IllegalArgumentException e) {
-            throw new StartException("cannot listen on " + address + ":" + port + ": " + e.getMessage(), e);
+            String remedy = canListen(address)
+                    ? "choose another --" + directive + ", or stop the program that has this port"
+                    : "give --bind an address of this machine";
+            throw new StartException(
+                    "cannot listen on " + address + ":" + port + ": " + e.getMessage() + "; " + remedy, e);
         }
     }
 

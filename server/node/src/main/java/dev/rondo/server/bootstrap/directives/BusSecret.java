@@ -39,8 +39,7 @@ final class BusSecret {
             throw new StartException("with cluster-secret-optional yes the cluster has had no secret, so there is no"
                     + " cluster-old-secret; leave one of them out");
         }
-        boolean isOpen = secret.isEmpty() || isOptional;
-        if (isOpen && !config.get(Config.ALLOW_OPEN_BUS) && !isLoopback(bus.bindHost())) {
+        if (isOpen(config) && !config.get(Config.ALLOW_OPEN_BUS) && !isLoopback(bus.bindHost())) {
             throw new StartException("whoever reaches the cluster bus on " + bus.bindHost()
                     + " could read and change all data without a password; give all nodes the same --cluster-secret,"
                     + " or say --cluster-allow-open-bus yes if you trust everybody in that network");
@@ -48,12 +47,6 @@ final class BusSecret {
         if (secret.isEmpty() && config.get(Config.TLS_CLUSTER)) {
             throw new StartException("tls-cluster needs cluster-secret, because the TLS between nodes comes from the"
                     + " secret; a certificate alone does not make a node");
-        }
-        if (isOpen
-                && !(config.get(Config.REQUIRE_PASS).isEmpty()
-                        && config.get(Config.ACL_FILE).isEmpty())) {
-            log.warn("Passwords do not protect the ports between nodes: whoever reaches them can act as any user."
-                    + " Only cluster-secret, without cluster-secret-optional, keeps strangers out");
         }
         String name = config.get(Config.CLUSTER_NAME);
         String[] secrets =
@@ -64,6 +57,19 @@ final class BusSecret {
         } catch (IllegalArgumentException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    static void warnIfPasswordsMislead(Config config) {
+        if (isOpen(config)
+                && !(config.get(Config.REQUIRE_PASS).isEmpty()
+                        && config.get(Config.ACL_FILE).isEmpty())) {
+            log.warn("Passwords do not protect the ports between nodes: whoever reaches them can act as any user."
+                    + " Only cluster-secret, without cluster-secret-optional, keeps strangers out");
+        }
+    }
+
+    private static boolean isOpen(Config config) {
+        return config.get(Config.CLUSTER_SECRET).isEmpty() || config.get(Config.SECRET_OPTIONAL);
     }
 
     private static boolean isLoopback(String host) throws StartException {

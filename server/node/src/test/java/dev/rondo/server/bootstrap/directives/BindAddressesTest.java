@@ -15,11 +15,14 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The directive bind in Redis's forms. 192.0.2.1 is reserved for documentation: no machine has it. */
 class BindAddressesTest {
     private static BindAddresses of(String bind, int port) throws StartException, ConfigException {
-        return BindAddresses.of(new Config().set("bind", bind).set("port", Integer.toString(port)));
+        return BindAddresses.of(
+                new Config().set("cluster-enabled", "no").set("bind", bind).set("port", Integer.toString(port)));
     }
 
     @Test
@@ -30,6 +33,33 @@ class BindAddressesTest {
             assertTrue(refusal("127.0.0.2 192.0.2.1", port).startsWith("cannot listen on 192.0.2.1:" + port));
             assertTrue(refusal("127.0.0.2 -127.0.0.1", port).startsWith("cannot listen on 127.0.0.1:" + port));
             assertEquals("--bind: a node must listen on one address at least", refusal("-192.0.2.1", port));
+        }
+    }
+
+    @Test
+    void aPortInUseIsRefusedWithWhatToDo() throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String refusal = refusal("127.0.0.1", taken.getLocalPort());
+            assertTrue(refusal.endsWith("; choose another --port, or stop the program that has this port"), refusal);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "port, 60000, choose a lower --port",
+        "join, nowhere, not an address host:port",
+        "bind, 0.0.0.0, --cluster-announce-ip",
+        "tls-cluster, yes, needs cluster-secret"
+    })
+    void aWrongDirectiveIsRefusedBeforeAPortIsTried(String name, String value, String expected) throws Exception {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Config config = new Config()
+                    .set("port", Integer.toString(FreePorts.takeOne()))
+                    .set("metrics-port", Integer.toString(taken.getLocalPort()))
+                    .set(name, value);
+            String refusal = assertThrows(StartException.class, () -> BindAddresses.of(config))
+                    .getMessage();
+            assertTrue(refusal.contains(expected), refusal);
         }
     }
 

@@ -42,11 +42,11 @@ final class LocalCluster implements AutoCloseable {
 
     private static final AtomicLong INCARNATIONS = new AtomicLong(1);
 
-    private static final int LOWEST_PORT = 20_000;
-    /** A block has 100 bus ports, their ports for failure detection, and their claims. */
-    private static final int BLOCK_PORTS = 300;
-
-    private static final int BLOCKS = 40;
+    // The bus ports and claims are those of the server's FreePorts, so tests of both can run at the same time.
+    private static final int LOWEST_PORT = 21_000;
+    private static final int BLOCK_PORTS = 400;
+    private static final int BLOCKS = 23;
+    private static final int CLAIM_OFFSET = 300;
 
     private final Map<NodeId, FakeServer> running = new ConcurrentHashMap<>();
     private final List<Socket> claims = new ArrayList<>();
@@ -180,14 +180,14 @@ final class LocalCluster implements AutoCloseable {
 
     /**
      * A bus port p on loopback such that p and p + 100 are free, both below the ports that the kernel gives to outgoing
-     * connections. Until {@link #close}, this cluster keeps p + 200 bound. So no test in any JVM gets the same port,
+     * connections. Until {@link #close}, this cluster keeps p + 300 bound. So no test in any JVM gets the same port,
      * even while no node listens on it.
      */
     synchronized int freeBusPort() throws IOException {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         for (int tries = 0; tries < 200; tries++) {
             int port = LOWEST_PORT + random.nextInt(BLOCKS) * BLOCK_PORTS + random.nextInt(100);
-            if (claim(port + 200) && canBind(port) && canBind(port + 100)) {
+            if (claim(port + CLAIM_OFFSET) && canBind(port) && canBind(port + 100)) {
                 return port;
             }
         }

@@ -8,15 +8,15 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds client ports on loopback that are free together with their derived ports: the bus port (+10000), the
- * transport port (+10100) and the gateway port (+10200). Thread-safe.
+ * transport port (+10100), the gateway port (+10200) and the port of the demo's console (+1000). Thread-safe.
  *
  * <p>A port is unused while its node starts or restarts. Three rules keep others from taking it in that time:
  *
@@ -24,7 +24,8 @@ import java.util.concurrent.ThreadLocalRandom;
  *   <li>All ports are below the kernel's range of ephemeral ports, so no outgoing connection takes one.
  *   <li>Different client ports never share a derived port, and no derived port is a client port.
  *   <li>This class claims each client port by binding one more derived port (+10300), on which it does not listen. So
- *       it does not hand out a port twice, in any JVM of the machine. A JVM keeps its last 128 claims.
+ *       it does not hand out a port twice, in any JVM of the machine. A JVM keeps its last 128 claims. The tests
+ *       of the membership claim their bus ports in the same way.
  * </ul>
  *
  * <p>A program that does not use this class can still take a port before the caller binds it.
@@ -32,13 +33,14 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class FreePorts {
     public static final int BUS_OFFSET = 10_000;
     public static final int GATEWAY_OFFSET = BUS_OFFSET + 200;
+    public static final int CONSOLE_OFFSET = 1000;
     static final int MAX_CLAIMS = 128;
     private static final int CLAIM_OFFSET = BUS_OFFSET + 300;
-    private static final int[] OFFSETS = {0, BUS_OFFSET, BUS_OFFSET + 100, GATEWAY_OFFSET};
+    static final List<Integer> OFFSETS = List.of(0, CONSOLE_OFFSET, BUS_OFFSET, BUS_OFFSET + 100, GATEWAY_OFFSET);
 
     // Client ports are the first 100 of each block of 400, so the derived ports of a block fill another block.
     private static final int LOWEST = 11_000;
-    private static final int BLOCKS = 25;
+    private static final int BLOCKS = 23; // the console port of a further one would be a gateway port
     private static final int BLOCK_SIZE = 400;
     private static final int USED_OF_BLOCK = 100;
     private static final int ATTEMPTS = 1000;
@@ -59,7 +61,7 @@ public final class FreePorts {
         for (int attempt = 0; attempt < ATTEMPTS && ports.size() < count; attempt++) {
             int port = LOWEST + random.nextInt(BLOCKS) * BLOCK_SIZE + random.nextInt(USED_OF_BLOCK);
             // The claim comes first, since the probes would disturb a node that is about to bind its ports.
-            if (claim(port) && Arrays.stream(OFFSETS).allMatch(offset -> PortProbe.isFree(port + offset))) {
+            if (claim(port) && OFFSETS.stream().allMatch(offset -> PortProbe.isFree(port + offset))) {
                 ports.add(port);
             }
         }

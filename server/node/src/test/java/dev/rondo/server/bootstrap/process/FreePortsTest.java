@@ -14,8 +14,7 @@ class FreePortsTest {
         Set<Integer> used = new HashSet<>();
         for (int i = 0; i < FreePorts.MAX_CLAIMS - 8; i++) {
             int port = FreePorts.takeOne();
-            for (int offset :
-                    new int[] {0, FreePorts.BUS_OFFSET, FreePorts.BUS_OFFSET + 100, FreePorts.GATEWAY_OFFSET}) {
+            for (int offset : FreePorts.OFFSETS) {
                 assertTrue(used.add(port + offset), "port " + (port + offset) + " was handed out twice");
             }
         }

@@ -2,6 +2,7 @@ package dev.rondo.server.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.cli.transfer.AofConverter;
 import dev.rondo.server.net.PortProbe;
 import dev.rondo.server.net.RespClient;
@@ -17,10 +18,12 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -36,7 +39,8 @@ public final class Demo {
     private static final int FIRST_PORT = 7001;
     private static final int LAST_PORT = 7990;
     private static final int BUS_OFFSET = 10_000;
-    private static final int CONSOLE_OFFSET = 1000;
+    private static final int CONSOLE_OFFSET = FreePorts.CONSOLE_OFFSET;
+    private static final int MAX_PORT = 55_435; // its transport port is the highest port there is
     private static final int TRANSPORT_OFFSET = 100;
     private static final int READY_TIMEOUT_S = 60;
     private static final int POLL_MS = 100;
@@ -87,11 +91,15 @@ public final class Demo {
         this.directory = directory;
     }
 
-    /** Runs until the process is stopped. Returns an exit code if the cluster does not start. */
-    public int run() throws IOException, InterruptedException {
+    /**
+     * Runs until the process is stopped. Returns an exit code if the cluster does not start.
+     *
+     * @param given the client ports; if there are none, the demo looks for free ones
+     */
+    public int run(List<Integer> given) throws IOException, InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(this::stopAll, "stop-demo"));
-        List<Integer> ports = freePorts();
-        if (ports.get(0) != FIRST_PORT) {
+        List<Integer> ports = given.isEmpty() ? freePorts(PortProbe::isFree) : checked(given, PortProbe::isFree);
+        if (given.isEmpty() && ports.get(0) != FIRST_PORT) {
             out.println("Port " + FIRST_PORT + " and those next to it are taken; using " + ports + " instead.");
         }
         out.println("Starting " + NODES + " nodes ...");
@@ -99,7 +107,7 @@ public final class Demo {
         Files.createDirectories(directory);
         makeSecret(configuration());
         for (int port : ports) {
-            nodes.add(start(port, ports));
+            start(port, ports);
         }
         if (!awaitReady()) {
             return 1;
@@ -114,23 +122,35 @@ public final class Demo {
         return 0;
     }
 
-    private static List<Integer> freePorts() throws IOException {
+    static List<Integer> freePorts(IntPredicate isFree) throws IOException {
         for (int first = FIRST_PORT; first + NODES <= LAST_PORT; first += 10) {
-            boolean free = true;
-            for (int port = first; port < first + NODES; port++) {
-                int bus = port + BUS_OFFSET;
-                free &= IntStream.of(port, bus, bus + TRANSPORT_OFFSET, port + CONSOLE_OFFSET)
-                        .allMatch(PortProbe::isFree);
-            }
-            if (free) {
-                List<Integer> ports = new ArrayList<>();
-                for (int port = first; port < first + NODES; port++) {
-                    ports.add(port);
-                }
-                return ports;
+            if (IntStream.range(first, first + NODES).flatMap(Demo::portsOf).allMatch(isFree)) {
+                return IntStream.range(first, first + NODES).boxed().toList();
             }
         }
-        throw new IOException("no " + NODES + " free ports from " + FIRST_PORT + " to " + LAST_PORT);
+        throw new IOException(
+                "no " + NODES + " free ports from " + FIRST_PORT + " to " + LAST_PORT + "; name others with --ports");
+    }
+
+    static List<Integer> checked(List<Integer> ports, IntPredicate isFree) throws IOException {
+        if (ports.size() != NODES
+                || Set.copyOf(ports).size() != NODES
+                || ports.stream().anyMatch(port -> port < 1 || port > MAX_PORT)) {
+            throw new IOException("--ports: name " + NODES + " different ports from 1 to " + MAX_PORT);
+        }
+        for (int port : ports) {
+            OptionalInt taken = portsOf(port).filter(isFree.negate()).findFirst();
+            if (taken.isPresent()) {
+                throw new IOException("node " + port + " can't have the port " + taken.getAsInt()
+                        + "; choose other --ports, or stop the program that has this port");
+            }
+        }
+        return ports;
+    }
+
+    /** All ports of the node with this client port. */
+    private static IntStream portsOf(int port) {
+        return IntStream.of(port, port + CONSOLE_OFFSET, port + BUS_OFFSET, port + BUS_OFFSET + TRANSPORT_OFFSET);
     }
 
     /** The configuration file of all nodes. It contains their secret, since everybody can see a process's arguments. */
@@ -149,15 +169,19 @@ public final class Demo {
         Files.writeString(file, "cluster-secret " + HexFormat.of().formatHex(secret) + "\n");
     }
 
-    private DemoNode start(int port, List<Integer> ports) throws IOException {
+    /** Starts no node after Ctrl-C, since nobody would stop it. */
+    private synchronized void start(int port, List<Integer> ports) throws IOException {
+        if (stopping) {
+            return;
+        }
         Path dir = directory.resolve(Integer.toString(port));
         Files.createDirectories(dir);
         File log = dir.resolve("node.log").toFile();
-        Process process = new ProcessBuilder(AofConverter.command(serverArguments(port, ports, dir)))
+        Process process = AofConverter.server(serverArguments(port, ports, dir))
                 .redirectErrorStream(true)
                 .redirectOutput(log)
                 .start();
-        return new DemoNode(port, dir, process);
+        nodes.add(new DemoNode(port, dir, process));
     }
 
     private List<String> serverArguments(int port, List<Integer> ports, Path dir) {
@@ -189,16 +213,24 @@ public final class Demo {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_S);
         for (DemoNode node : nodes) {
             while (!isReady(node)) {
-                if (!node.process.isAlive() || System.nanoTime() > deadlineNs) {
-                    out.println("Node " + node.port + " did not come up; its log says:");
-                    List<String> lines = Files.readAllLines(node.directory.resolve("node.log"));
+                // A node may wait for another one, which has failed.
+                DemoNode suspect = nodes.stream()
+                        .filter(each -> !each.process.isAlive())
+                        .findFirst()
+                        .orElse(node);
+                if (stopping) {
+                    return false;
+                }
+                if (!suspect.process.isAlive() || System.nanoTime() > deadlineNs) {
+                    out.println("Node " + suspect.port + " did not come up; its log says:");
+                    List<String> lines = Files.readAllLines(suspect.directory.resolve("node.log"));
                     lines.subList(Math.max(0, lines.size() - 20), lines.size()).forEach(out::println);
                     return false;
                 }
                 TimeUnit.MILLISECONDS.sleep(POLL_MS);
             }
         }
-        return true;
+        return !stopping;
     }
 
     /** Whether the node sees a complete cluster: an equal share of slots for each node, and a replica of each slot. */
@@ -301,7 +333,9 @@ public final class Demo {
     }
 
     private void stopAll() {
-        stopping = true;
+        synchronized (this) {
+            stopping = true;
+        }
         nodes.forEach(node -> node.process.destroy());
         for (DemoNode node : nodes) {
             try {

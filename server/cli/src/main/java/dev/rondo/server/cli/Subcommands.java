@@ -12,6 +12,7 @@ import dev.rondo.server.config.Directive;
 import dev.rondo.server.metrics.Version;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -58,7 +59,8 @@ final class Subcommands {
         }
         ParseResult subcommand = result.subcommand();
         return switch (subcommand.commandSpec().name()) {
-            case "demo" -> demo(subcommand.hasMatchedOption("--replicated"));
+            case "demo" ->
+                demo(subcommand.hasMatchedOption("--replicated"), subcommand.matchedOptionValue("--ports", List.of()));
             case "admin" -> Admin.run(subcommand, System.out, System.err);
             case "recover" -> Recover.run(subcommand, System.out, System.err);
             case "import" -> Import.run(subcommand, dataCommands(), System.out, System.err);
@@ -80,13 +82,21 @@ final class Subcommands {
         spec.addOption(OptionSpec.builder("--replicated")
                 .description("a replicated server without shards, for any Redis client")
                 .build());
+        spec.addOption(OptionSpec.builder("--ports")
+                .type(List.class)
+                .auxiliaryTypes(Integer.class)
+                .splitRegex(",")
+                .paramLabel("PORT")
+                .description("the client ports of the three nodes; default: the first free ones from 7001")
+                .build());
         spec.mixinStandardHelpOptions(true);
         return spec;
     }
 
-    private static int demo(boolean isReplicated) throws InterruptedException {
+    private static int demo(boolean isReplicated, List<Integer> ports) throws InterruptedException {
         try {
-            return new Demo(System.out, Path.of("data", isReplicated ? "demo-replicated" : "demo"), isReplicated).run();
+            return new Demo(System.out, Path.of("data", isReplicated ? "demo-replicated" : "demo"), isReplicated)
+                    .run(ports);
         } catch (IOException e) {
             System.err.println("rondo: " + e.getMessage());
             return 1;

@@ -1,12 +1,11 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -83,9 +82,7 @@ public final class AofConverter implements AutoCloseable {
             } else {
                 copyFile(log, folder.resolve(logName), selection);
             }
-            try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                this.port = probe.getLocalPort();
-            }
+            this.port = FreePorts.takeOne();
             Path configuration = folder.resolve("rondo.conf");
             Files.write(
                     configuration,
@@ -100,7 +97,7 @@ public final class AofConverter implements AutoCloseable {
                             "appendonly yes",
                             "appenddirname log",
                             "appendfilename " + logName));
-            this.process = new ProcessBuilder(command(List.of(configuration.toString())))
+            this.process = server(List.of(configuration.toString()))
                     .redirectErrorStream(true)
                     .redirectOutput(output().toFile())
                     .start();
@@ -110,14 +107,19 @@ public final class AofConverter implements AutoCloseable {
         }
     }
 
-    /** The command line that runs a server with this program and this JVM. */
-    public static List<String> command(List<String> arguments) {
+    /**
+     * Prepares a server that runs with this program and this JVM. It gets no secrets from the environment. They are
+     * meant for another node, and would override those of its configuration file.
+     */
+    public static ProcessBuilder server(List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), "dev.rondo.server.cli.Rondo", "server"));
         command.addAll(arguments);
-        return command;
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(name -> name.startsWith("RONDO_"));
+        return builder;
     }
 
     private static void copyFolder(Path from, Path to, Selection selection) throws IOException {

@@ -6,12 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.net.tls.TlsSettings.Clients;
 import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x509.GeneralName;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,45 +59,41 @@ class ServerTlsTest {
     }
 
     @Test
-    void keysOfEveryFormThatOpensslWritesAreRead() throws TlsException {
-        authority.run("ec", "-in", "server.key", "-out", "sec1.key");
-        authority.run("pkcs8", "-topk8", "-in", "server.key", "-out", "encrypted.key", "-passout", "pass:s3cret");
-        authority.run(
-                "req",
-                "-x509",
-                "-newkey",
-                "rsa:2048",
-                "-nodes",
-                "-keyout",
-                "rsa.key",
-                "-out",
-                "rsa.crt",
-                "-subj",
-                "/CN=rsa");
-        authority.run("rsa", "-traditional", "-in", "rsa.key", "-out", "pkcs1.key");
-        authority.run(
-                "req", "-x509", "-newkey", "ed25519", "-nodes", "-keyout", "ed.key", "-out", "ed.crt", "-subj",
-                "/CN=ed");
+    @Tag("openssl")
+    void keysOfEveryFormThatOpensslWritesAreRead() throws Exception {
+        openssl("req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes"
+                + " -keyout ec.key -out ec.crt -subj /CN=ec");
+        openssl("ec -in ec.key -out sec1.key");
+        openssl("pkcs8 -topk8 -in ec.key -out encrypted.key -passout pass:s3cret");
+        openssl("req -x509 -newkey rsa:2048 -nodes -keyout rsa.key -out rsa.crt -subj /CN=rsa");
+        openssl("rsa -traditional -in rsa.key -out pkcs1.key");
+        openssl("req -x509 -newkey ed25519 -nodes -keyout ed.key -out ed.crt -subj /CN=ed");
         assertTrue(authority.text("sec1.key").contains("BEGIN EC PRIVATE KEY"));
         assertTrue(authority.text("pkcs1.key").contains("BEGIN RSA PRIVATE KEY"));
-        with("server.crt", "server.key", "");
-        with("server.crt", "sec1.key", "");
-        with("server.crt", "encrypted.key", "s3cret");
+        with("ec.crt", "ec.key", "");
+        with("ec.crt", "sec1.key", "");
+        with("ec.crt", "encrypted.key", "s3cret");
         with("rsa.crt", "rsa.key", "");
         with("rsa.crt", "pkcs1.key", "");
         with("ed.crt", "ed.key", "");
-        authority.run(
-                List.of("req -x509 -newkey ed25519 -keyout req.key -out req.crt -subj /CN=req -passout pass:s3cret"
-                        .split(" ")));
+        openssl("req -x509 -newkey ed25519 -keyout req.key -out req.crt -subj /CN=req -passout pass:s3cret");
         with("req.crt", "req.key", "s3cret");
-        authority.run("ec", "-in", "server.key", "-aes256", "-out", "old.key", "-passout", "pass:s3cret");
-        with("server.crt", "old.key", "s3cret");
+        openssl("ec -in ec.key -aes256 -out old.key -passout pass:s3cret");
+        with("ec.crt", "old.key", "s3cret");
         assertEquals(
-                "tls-key-file: the key is encrypted; set tls-key-file-pass",
-                refusal("server.crt", "encrypted.key", ""));
+                "tls-key-file: the key is encrypted; set tls-key-file-pass", refusal("ec.crt", "encrypted.key", ""));
         assertEquals(
                 "tls-key-file: the key can't be decrypted with tls-key-file-pass",
-                refusal("server.crt", "encrypted.key", "wrong"));
+                refusal("ec.crt", "encrypted.key", "wrong"));
+    }
+
+    private static void openssl(String arguments) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), output);
     }
 
     @Test
@@ -131,8 +131,7 @@ class ServerTlsTest {
 
     @Test
     void aChainIsCompletedFromTheAuthorities() throws TlsException {
-        authority.run(List.of(
-                "x509 -req -in server.csr -out leaf.crt -CA other.crt -CAkey other.key -CAcreateserial".split(" ")));
+        authority.issue("leaf", "CN=server", "other", 2);
         assertEquals(
                 read("leaf.crt", "other.crt"),
                 Pem.completed(read("leaf.crt"), read("ca.crt", "server.crt", "other.crt")));
@@ -140,10 +139,13 @@ class ServerTlsTest {
 
     @Test
     void aUserIsNamedByTheChosenField() throws Exception {
-        authority.run(
-                List.of("req -x509 -key server.key -out named.crt -subj /O=x,CN=admin/CN=app".split(" ")),
-                "-addext",
-                "subjectAltName=DNS:host,URI:spiffe://a/b");
+        authority.issue(
+                "named",
+                "O=x\\,CN\\=admin,CN=app",
+                "ca",
+                2,
+                new GeneralName(GeneralName.dNSName, "host"),
+                new GeneralName(GeneralName.uniformResourceIdentifier, "spiffe://a/b"));
         assertEquals(List.of("app"), UserField.CN.namesIn(read("named.crt").get(0)));
         assertEquals(
                 List.of("spiffe://a/b"), UserField.URI.namesIn(read("named.crt").get(0)));

@@ -1,39 +1,97 @@
 package dev.rondo.server.net.tls;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.spec.ECGenParameterSpec;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.Map;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.io.pem.PemObject;
 
-/**
- * An authority that signs certificates during a test. It needs the program openssl, which Debian's packages of the JDK
- * bring along.
- */
+/** An authority that signs certificates during a test. For one thread at a time. */
 public final class TestAuthority {
-    private static final List<String> NEW_KEY =
-            List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes");
+    private static final String AUTHORITY = "ca";
+    private static final int DAYS = 2;
+
+    private record Owner(X500Name subject, KeyPair keys) {}
 
     private final Path folder;
+    private final Map<String, Owner> owners = new HashMap<>();
+    private long serial;
 
     /** Creates the authority. All files are in this folder. */
     public TestAuthority(Path folder) {
         this.folder = folder;
-        run("req", "-x509", NEW_KEY, "-keyout", "ca.key", "-out", "ca.crt", "-subj", "/CN=authority", "-days", "2");
+        issue(AUTHORITY, "CN=authority", AUTHORITY, DAYS);
     }
 
     /** Creates the files NAME.crt and NAME.key. */
     public TestAuthority sign(String name) {
-        return sign(name, 2);
+        return sign(name, DAYS);
     }
 
     /** Like {@link #sign(String)}. With a negative number of days, the certificate has expired. */
     public TestAuthority sign(String name, int days) {
-        run("req", NEW_KEY, "-keyout", name + ".key", "-out", name + ".csr", "-subj", "/CN=" + name);
-        List<String> signed = List.of("-CA", "ca.crt", "-CAkey", "ca.key", "-CAcreateserial", "-days", "" + days);
-        run("x509", "-req", "-in", name + ".csr", "-out", name + ".crt", signed);
+        issue(name, "CN=" + name, AUTHORITY, days);
         return this;
+    }
+
+    /** Like {@link #sign(String, int)}, with any subject. The issuer is the name of another certificate. */
+    void issue(String name, String subject, String issuer, int days, GeneralName... otherNames) {
+        try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            Owner owner = new Owner(new X500Name(subject), generator.generateKeyPair());
+            owners.put(name, owner);
+            Owner signer = requireNonNull(owners.get(issuer));
+            Instant end = Instant.now().plus(Duration.ofDays(days));
+            X509v3CertificateBuilder certificate = new JcaX509v3CertificateBuilder(
+                    signer.subject,
+                    BigInteger.valueOf(++serial),
+                    Date.from(end.minus(Duration.ofDays(Math.abs(days) + 1))),
+                    Date.from(end),
+                    owner.subject,
+                    owner.keys.getPublic());
+            if (name.equals(AUTHORITY)) {
+                certificate.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+            }
+            if (otherNames.length > 0) {
+                certificate.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(otherNames));
+            }
+            write(
+                    name + ".key",
+                    new PemObject("PRIVATE KEY", owner.keys.getPrivate().getEncoded()));
+            write(
+                    name + ".crt",
+                    certificate.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer.keys.getPrivate())));
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void write(String name, Object content) throws IOException {
+        try (JcaPEMWriter writer = new JcaPEMWriter(Files.newBufferedWriter(file(name)))) {
+            writer.writeObject(content);
+        }
     }
 
     public Path file(String name) {
@@ -62,33 +120,6 @@ public final class TestAuthority {
         try {
             return ClientTls.of(text("ca.crt"), text(name + ".crt"), text(name + ".key"));
         } catch (TlsException e) {
-            throw new IllegalStateException(e);
-        }
-    }
-
-    /** Runs openssl in the folder. An argument may be a list of arguments. */
-    void run(Object... arguments) {
-        List<String> command = new ArrayList<>(List.of("openssl"));
-        for (Object argument : arguments) {
-            if (argument instanceof List<?> several) {
-                several.forEach(each -> command.add(each.toString()));
-            } else {
-                command.add(argument.toString());
-            }
-        }
-        try {
-            Process process = new ProcessBuilder(command)
-                    .directory(folder.toFile())
-                    .redirectErrorStream(true)
-                    .start();
-            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (process.waitFor() != 0) {
-                throw new IllegalStateException(command + ": " + output);
-            }
-        } catch (IOException e) {
-            throw new IllegalStateException("these tests need the program openssl", e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.bootstrap.process.SeparateJvm;
 import dev.rondo.server.cli.Rondo;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,7 @@ class HiddenSecretsTest {
         ProcessHandle node = ProcessHandle.of(
                         Long.parseLong(Files.readString(pidFile).strip()))
                 .orElseThrow();
+        Runtime.getRuntime().addShutdownHook(new Thread(node::destroyForcibly)); // Ctrl-C may not reach it
         try (WireClient client = new WireClient(port)) {
             assertEquals("OK", client.call("AUTH", "of-default"));
             assertEquals(List.of("cluster-secret", "(redacted)"), client.call("CONFIG", "GET", "cluster-secret"));
@@ -57,15 +59,10 @@ class HiddenSecretsTest {
     }
 
     private Process start(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Rondo.class.getName(),
-                "server"));
+        List<String> command =
+                new ArrayList<>(List.of("-cp", System.getProperty("java.class.path"), Rondo.class.getName(), "server"));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
+        ProcessBuilder builder = SeparateJvm.java(command)
                 .redirectOutput(folder.resolve("output").toFile());
         builder.environment().put("RONDO_REQUIREPASS", "of-default");
         return builder.start();

@@ -7,6 +7,7 @@ import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.load.WritingClient;
 import dev.rondo.compat.chaos.load.WritingProgram;
 import dev.rondo.compat.chaos.load.WritingThreads;
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
@@ -153,7 +154,7 @@ final class Pauses implements Callable<Integer> {
     }
 
     private static WritingClient redisPy(String addresses) {
-        String python = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
+        String python = ChildProcessBuilder.PYTHON;
         String script = RepositoryRoot.find()
                 .resolve("compat-tests/clients/src/test/python/redis_py.py")
                 .toString();

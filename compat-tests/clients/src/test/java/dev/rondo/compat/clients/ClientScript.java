@@ -1,5 +1,6 @@
 package dev.rondo.compat.clients;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerProcess;
@@ -21,9 +22,6 @@ import org.awaitility.Awaitility;
  * message of the failure.
  */
 final class ClientScript implements AutoCloseable {
-    /** The Python that has redis-py: {@code ./rondo test} says which that is. */
-    static final String PYTHON = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
-
     private static final int TIMEOUT_S = 240;
     private static final String ANSWER = "= ";
 
@@ -52,7 +50,7 @@ final class ClientScript implements AutoCloseable {
 
     /** Starts a script in Python. */
     static ClientScript inPython(String script, String mode, List<ServerProcess> nodes) {
-        return start("python", PYTHON, script, mode, addresses(nodes));
+        return start("python", ChildProcessBuilder.PYTHON, script, mode, addresses(nodes));
     }
 
     private static String addresses(List<ServerProcess> nodes) {
@@ -60,10 +58,9 @@ final class ClientScript implements AutoCloseable {
     }
 
     /** Prepares a program that runs in a folder of src/test. */
-    static ProcessBuilder program(String folder, String program, String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder(program).redirectErrorStream(true);
+    static ChildProcessBuilder program(String folder, String program, String... arguments) {
+        ChildProcessBuilder builder = new ChildProcessBuilder(program).redirectErrorStream(true);
         builder.command().addAll(List.of(arguments));
-        builder.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         Path scripts = RepositoryRoot.find().resolve("compat-tests/clients/src/test/" + folder);
         return builder.directory(scripts.toFile());
     }
@@ -72,7 +69,7 @@ final class ClientScript implements AutoCloseable {
         return start(program(folder, program, arguments));
     }
 
-    static ClientScript start(ProcessBuilder program) {
+    static ClientScript start(ChildProcessBuilder program) {
         try {
             return new ClientScript(program.start());
         } catch (IOException e) {

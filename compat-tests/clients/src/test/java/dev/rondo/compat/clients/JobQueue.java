@@ -3,6 +3,8 @@ package dev.rondo.compat.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
+import dev.rondo.compat.testkit.ChildProcesses;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,14 +31,14 @@ final class JobQueue implements Application {
     private static final Pattern DONE = Pattern.compile("done (\\w+-\\d+)");
 
     private final ClientScript producer;
-    private final Function<String, ProcessBuilder> workerOfQueue;
+    private final Function<String, ChildProcessBuilder> workerOfQueue;
     private final List<Process> workers = new ArrayList<>();
     private final Path folder = ServerProcess.newFolder("workers");
     private final Path log = folder.resolve("workers.log");
     private final List<String> expected = new ArrayList<>();
     private List<String> backlog;
 
-    JobQueue(ProcessBuilder producer, Function<String, ProcessBuilder> workerOfQueue) {
+    JobQueue(ChildProcessBuilder producer, Function<String, ChildProcessBuilder> workerOfQueue) {
         this.producer = ClientScript.start(producer);
         this.workerOfQueue = workerOfQueue;
         startWorker("live");
@@ -103,11 +105,7 @@ final class JobQueue implements Application {
     @Override
     public void close() {
         producer.close();
-        for (Process worker : workers) {
-            List<ProcessHandle> forks = worker.descendants().toList();
-            worker.destroyForcibly();
-            forks.forEach(ProcessHandle::destroyForcibly);
-        }
+        workers.forEach(worker -> ChildProcesses.killWithDescendants(worker.toHandle()));
         ServerProcess.removeFolder(folder);
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.compat.clients;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import java.util.List;
 
 /** The rows of the README's table of applications. */
@@ -54,18 +55,18 @@ enum Library {
         };
     }
 
-    private static ProcessBuilder python(String url, String... arguments) {
-        return program(url, "python", ClientScript.PYTHON, arguments);
+    private static ChildProcessBuilder python(String url, String... arguments) {
+        return program(url, "python", ChildProcessBuilder.PYTHON, arguments);
     }
 
-    private static ProcessBuilder laravel(String url, String... arguments) {
-        ProcessBuilder php = program(url, "php", "php", "laravel_app.php");
+    private static ChildProcessBuilder laravel(String url, String... arguments) {
+        ChildProcessBuilder php = program(url, "php", "php", "laravel_app.php");
         php.command().addAll(List.of(arguments));
         return php;
     }
 
-    private static ProcessBuilder program(String url, String folder, String program, String... arguments) {
-        ProcessBuilder builder = ClientScript.program(folder, program, arguments);
+    private static ChildProcessBuilder program(String url, String folder, String program, String... arguments) {
+        ChildProcessBuilder builder = ClientScript.program(folder, program, arguments);
         builder.environment().put("REDIS_URL", url);
         return builder;
     }

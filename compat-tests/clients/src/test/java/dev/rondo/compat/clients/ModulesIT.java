@@ -1,5 +1,6 @@
 package dev.rondo.compat.clients;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
@@ -96,9 +97,9 @@ class ModulesIT {
     @Tag("python")
     void redisPyMakesItsCalls() {
         String newer = System.getenv("RONDO_PYTHON_RESP3");
-        String python = newer == null ? ClientScript.PYTHON : newer;
+        String python = newer == null ? ChildProcessBuilder.PYTHON : newer;
         List<String> protocols = newer == null ? List.of("2") : List.of("2", "3");
-        ProcessBuilder program =
+        ChildProcessBuilder program =
                 ClientScript.program("python", python, "modules.py", portOf(plain), portOf(cluster.node(0)));
         program.command().addAll(protocols);
         try (ClientScript script = ClientScript.start(program)) {

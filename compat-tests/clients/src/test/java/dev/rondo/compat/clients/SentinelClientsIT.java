@@ -2,6 +2,7 @@ package dev.rondo.compat.clients;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RondoGroup;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
@@ -37,8 +38,8 @@ class SentinelClientsIT {
                     .toList();
             String addresses = sentinels.stream().map(HostAndPort::toString).collect(Collectors.joining(","));
             try (ClientScript ioredis = ClientScript.start("node", "node", "sentinel-client.mjs", NAME, addresses);
-                    ClientScript redisPy =
-                            ClientScript.start("python", ClientScript.PYTHON, "sentinel_client.py", NAME, addresses);
+                    ClientScript redisPy = ClientScript.start(
+                            "python", ChildProcessBuilder.PYTHON, "sentinel_client.py", NAME, addresses);
                     RedisSentinelClient jedis = RedisSentinelClient.builder()
                             .masterName(NAME)
                             .sentinels(Set.copyOf(sentinels))

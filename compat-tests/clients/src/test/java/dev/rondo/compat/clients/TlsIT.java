@@ -3,6 +3,7 @@ package dev.rondo.compat.clients;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RedisCli;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
@@ -70,7 +71,8 @@ class TlsIT {
         command.addAll(List.of("-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1"));
         command.addAll(List.of("-subj", "/CN=node", "-addext", "subjectAltName=IP:127.0.0.1"));
         command.addAll(List.of("-keyout", folder.resolve("node.key").toString(), "-out", certificate.toString()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Process process =
+                new ChildProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), output);
     }

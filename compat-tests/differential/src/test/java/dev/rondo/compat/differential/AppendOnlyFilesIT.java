@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
@@ -69,7 +70,7 @@ class AppendOnlyFilesIT {
     private void assertRedisAcceptsTheFiles() throws IOException, InterruptedException {
         Path output = data.resolve("check.log");
         Path manifest = data.resolve(FOLDER).resolve(NAME + ".manifest");
-        Process check = new ProcessBuilder("redis-check-aof", manifest.toString())
+        Process check = new ChildProcessBuilder("redis-check-aof", manifest.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcesses;
 import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.Reference;
 import dev.rondo.compat.testkit.RondoNodes;
@@ -94,6 +95,7 @@ class StockFileIT {
             ProcessHandle node = ProcessHandle.of(
                             Long.parseLong(Files.readString(pidFile).strip()))
                     .orElseThrow();
+            ChildProcesses.adopt(node);
             try (RespConnection client =
                     RespConnection.to(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 10_000)) {
                 assertEquals(Reply.status("OK"), client.command("SET", "key", "value"));

@@ -35,7 +35,7 @@ public final class JavaProgram implements AutoCloseable {
         try {
             Path output = Files.createTempFile("program-", ".out");
             Path errors = Files.createTempFile("program-", ".err");
-            Process process = new ProcessBuilder(command)
+            Process process = new ChildProcessBuilder(command)
                     .redirectOutput(output.toFile())
                     .redirectError(errors.toFile())
                     .start();

@@ -35,7 +35,7 @@ public final class Program {
 
     private static String output(List<String> command, int timeoutS, Path file)
             throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command)
+        Process process = new ChildProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(file.toFile())
                 .start();

@@ -46,7 +46,7 @@ public final class RedisCli {
         Path output = null;
         try {
             output = Files.createTempFile("redis-cli-", ".out");
-            Process process = new ProcessBuilder(command)
+            Process process = new ChildProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();

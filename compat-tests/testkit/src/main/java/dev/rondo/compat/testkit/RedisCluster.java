@@ -49,7 +49,7 @@ public final class RedisCluster implements AutoCloseable {
         List<String> command = new ArrayList<>(List.of("redis-cli", "--cluster"));
         command.addAll(arguments);
         try {
-            Process process = new ProcessBuilder(command)
+            Process process = new ChildProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();

@@ -59,7 +59,7 @@ final class ReusableJvm {
     }
 
     private static ReusableJvm start(Path log) throws IOException {
-        Process process = new ProcessBuilder(RondoNodes.commandLineOfSeries())
+        Process process = new ChildProcessBuilder(RondoNodes.commandLineOfSeries())
                 .directory(Path.of(System.getProperty("java.io.tmpdir")).toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -92,7 +92,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     private Process start() throws IOException {
-        return new ProcessBuilder(commandLine)
+        return new ChildProcessBuilder(commandLine)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -305,7 +305,8 @@ public final class ServerProcess implements AutoCloseable {
     private void endWithJvm() {
         Process running = process;
         if (running != null) {
-            running.destroyForcibly().onExit().join();
+            ChildProcesses.killWithDescendants(running.toHandle());
+            running.onExit().join();
         }
         removeFolder();
     }
@@ -335,7 +336,8 @@ public final class ServerProcess implements AutoCloseable {
     /** Sends a signal, such as "INT". */
     public void signal(String signal) {
         try {
-            int exit = new ProcessBuilder("kill", "-" + signal, Long.toString(pid()))
+            // Every shell has kill. The program of that name is optional.
+            int exit = new ChildProcessBuilder("sh", "-c", "kill -" + signal + " " + pid())
                     .start()
                     .waitFor();
             if (exit != 0) {

@@ -30,10 +30,10 @@ final class StartArchive {
 
     private static List<String> prepare() {
         Path root = RepositoryRoot.find();
-        ProcessBuilder launcher = new ProcessBuilder(root.resolve("rondo").toString(), "--version")
+        ChildProcessBuilder launcher = new ChildProcessBuilder(
+                        root.resolve("rondo").toString(), "--version")
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD);
-        launcher.environment().put("JAVA_HOME", System.getProperty("java.home"));
         try {
             launcher.start().waitFor();
         } catch (IOException e) {

@@ -81,9 +81,7 @@ class FullHeapTest {
     }
 
     private static boolean hasShenandoah() throws IOException, InterruptedException {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process trial = new ProcessBuilder(java, "-XX:+UseShenandoahGC", "-version")
-                .redirectErrorStream(true)
+        Process trial = SeparateJvm.java(List.of("-XX:+UseShenandoahGC", "-version"))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
         return trial.waitFor() == 0;

@@ -1,5 +1,6 @@
 package dev.rondo.compat.chaos.bytes;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -121,7 +122,7 @@ public final class ByteFuzz implements Callable<Integer> {
                 known.toString(),
                 folder.toString()));
         List<Path> before = found(folder);
-        Process process = new ProcessBuilder(command)
+        Process process = new ChildProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log)
                 .start();

@@ -1,5 +1,6 @@
 package dev.rondo.compat.chaos.fault;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -70,7 +71,7 @@ public final class LoopDisk implements AutoCloseable {
 
     private void mount() throws IOException {
         run("sh", "-c", MOUNT, image.toString(), folder.toString());
-        String python = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
+        String python = ChildProcessBuilder.PYTHON;
         shutDown = new ProcessBuilder(python, "-c", SHUT_DOWN, folder.toString())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -2,6 +2,7 @@ package dev.rondo.compat.chaos.load;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -39,7 +40,7 @@ public final class WritingProgram implements WritingClient {
     @Override
     public void start() {
         try {
-            process = new ProcessBuilder(command)
+            process = new ChildProcessBuilder(command)
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
@@ -59,7 +60,7 @@ class CrossSlotIT {
         List<String> lines = List.of("MULTI", "SET " + keys.get(0) + " a", "SET " + keys.get(1) + " a", "EXEC");
         List<String> replies = List.of("OK", "QUEUED", "QUEUED", "OK");
         ServerProcess leader = cluster.primaryOf("key1");
-        Process cli = new ProcessBuilder("redis-cli", "-h", "127.0.0.1", "-p", Integer.toString(leader.port()))
+        Process cli = new ChildProcessBuilder("redis-cli", "-h", "127.0.0.1", "-p", Integer.toString(leader.port()))
                 .redirectErrorStream(true)
                 .start();
         boolean isAnswered = false;

@@ -4,8 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.Gson;
+import dev.rondo.compat.testkit.ChildProcesses;
 import dev.rondo.compat.testkit.RondoNodes;
 import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +31,31 @@ final class Browser implements AutoCloseable {
     private static final Gson JSON = new Gson();
 
     private final ChromeDriver driver = new ChromeDriver(
-            new ChromeDriverService.Builder()
-                    .usingDriverExecutable(installedDriver())
-                    .usingPort(RondoNodes.freePort())
-                    .build(),
+            startDriver(),
             new ChromeOptions()
                     .addArguments("--headless=new", "--no-sandbox", "--disable-gpu", "--window-size=1280,1200")
                     .addArguments("--disable-quic", "--no-first-run", "--disable-background-networking")
-                    .addArguments("--disable-component-update", "--disable-sync"));
+                    .addArguments("--disable-component-update", "--disable-sync", "--no-proxy-server"));
+
+    /** Starts the driver before its browser, so that both end with this JVM. */
+    private static ChromeDriverService startDriver() {
+        int port = RondoNodes.freePort();
+        ChromeDriverService service = new ChromeDriverService.Builder()
+                .usingDriverExecutable(installedDriver())
+                .usingPort(port)
+                .build();
+        try {
+            service.start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        ChildProcesses.adopt(ProcessHandle.current()
+                .children()
+                .filter(child -> child.info().commandLine().orElse("").contains("--port=" + port))
+                .findFirst()
+                .orElseThrow());
+        return service;
+    }
 
     /** Without the path of a driver, Selenium would download one. */
     private static File installedDriver() {

@@ -3,8 +3,11 @@ package dev.rondo.compat.clients.operator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
+import dev.rondo.compat.testkit.ChildProcesses;
 import dev.rondo.compat.testkit.RedisCli;
 import dev.rondo.compat.testkit.RepositoryRoot;
+import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,6 +34,9 @@ class DemoIT {
     @TempDir
     private Path folder;
 
+    private final String freePorts =
+            RondoNodes.freePorts(3).stream().map(String::valueOf).collect(Collectors.joining(","));
+
     private Process demo;
     private List<Integer> ports = List.of();
     private List<Long> pids = List.of();
@@ -39,7 +46,15 @@ class DemoIT {
         Path output = folder.resolve("demo.log");
         String launcher = RepositoryRoot.find().resolve("rondo").toString();
         // A shell has its background jobs ignore Ctrl-C, and they pass that on.
-        demo = new ProcessBuilder("env", "--default-signal=INT", launcher, "demo")
+        // The password is meant for another node. The demo must not take it.
+        demo = new ChildProcessBuilder(
+                        "env",
+                        "--default-signal=INT",
+                        "RONDO_REQUIREPASS=other",
+                        launcher,
+                        "demo",
+                        "--ports",
+                        freePorts)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -56,9 +71,7 @@ class DemoIT {
 
     @AfterEach
     void leaveNothingBehind() {
-        List<ProcessHandle> nodes = demo.descendants().toList(); // a demo that failed early has named none
-        demo.destroyForcibly();
-        nodes.forEach(ProcessHandle::destroyForcibly);
+        ChildProcesses.killWithDescendants(demo.toHandle()); // a demo that failed early has named no pids
         pids.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
     }
 
@@ -84,7 +97,7 @@ class DemoIT {
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> Files.readString(output)
                 .contains(" is away"));
 
-        new ProcessBuilder("kill", "-INT", Long.toString(demo.pid())).start().waitFor();
+        new ChildProcessBuilder("sh", "-c", "kill -INT " + demo.pid()).start().waitFor();
 
         assertTrue(demo.waitFor(60, TimeUnit.SECONDS), "Ctrl-C ends the demo");
         Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ports.stream()

@@ -3,6 +3,7 @@ package dev.rondo.compat.clients.operator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
@@ -62,7 +63,7 @@ class DistIT {
     /** Returns what the command prints. */
     private String run(int exitCode, String... command) throws Exception {
         Path output = folder.resolve("output");
-        Process process = new ProcessBuilder(command)
+        Process process = new ChildProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

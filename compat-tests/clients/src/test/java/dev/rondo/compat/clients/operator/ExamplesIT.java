@@ -3,6 +3,7 @@ package dev.rondo.compat.clients.operator;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.JavaProgram;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoCluster;
@@ -182,7 +183,7 @@ class ExamplesIT {
     @Test
     @Tag("python")
     void celeryRunsTasks() throws IOException {
-        String python = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
+        String python = ChildProcessBuilder.PYTHON;
         Process worker = script(
                 List.of(python, "-m", "celery", "--workdir", "celery", "-A", "thumbnails", "worker", "--pool", "solo"));
         try {
@@ -200,18 +201,12 @@ class ExamplesIT {
         Path root = RepositoryRoot.find();
         List<String> limited = new ArrayList<>(List.of("timeout", "120"));
         limited.addAll(command);
-        ProcessBuilder builder = new ProcessBuilder(limited)
+        ChildProcessBuilder builder = new ChildProcessBuilder(limited)
                 .directory(root.resolve("examples").toFile())
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         Path modules = root.resolve("compat-tests/clients/src/test/node/node_modules");
         builder.environment()
-                .putAll(Map.of(
-                        "NODE_PATH",
-                        modules.toString(),
-                        "PYTHONDONTWRITEBYTECODE",
-                        "1",
-                        "REDIS",
-                        "redis://127.0.0.1:" + gateway() + "/0"));
+                .putAll(Map.of("NODE_PATH", modules.toString(), "REDIS", "redis://127.0.0.1:" + gateway() + "/0"));
         return builder.start();
     }
 

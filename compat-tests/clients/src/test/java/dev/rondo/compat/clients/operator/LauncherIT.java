@@ -3,6 +3,7 @@ package dev.rondo.compat.clients.operator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -101,7 +102,7 @@ class LauncherIT {
         List<String> command =
                 new ArrayList<>(List.of(RepositoryRoot.find().resolve("rondo").toString()));
         command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
+        ChildProcessBuilder builder = new ChildProcessBuilder(command)
                 .directory(folder.toFile()) // outside the repository
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());

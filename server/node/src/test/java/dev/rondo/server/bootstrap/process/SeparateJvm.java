@@ -24,21 +24,29 @@ public final class SeparateJvm {
     public static String outputOf(Class<?> program, int exitCode, String classPath, Path folder, String... jvmOptions)
             throws IOException, InterruptedException {
         Path output = folder.resolve("output");
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true"));
-        command.addAll(List.of(jvmOptions));
-        command.addAll(List.of("-cp", classPath, program.getName()));
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
+        List<String> arguments = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true"));
+        arguments.addAll(List.of(jvmOptions));
+        arguments.addAll(List.of("-cp", classPath, program.getName()));
+        Process process = java(arguments).redirectOutput(output.toFile()).start();
+        Thread onExit = new Thread(process::destroyForcibly);
         try {
+            Runtime.getRuntime().addShutdownHook(onExit);
             assertTrue(process.waitFor(2, TimeUnit.MINUTES), "it ends, after " + Files.readString(output));
             assertEquals(exitCode, process.exitValue(), Files.readString(output));
             return Files.readString(output);
         } finally {
             process.destroyForcibly();
+            Runtime.getRuntime().removeShutdownHook(onExit);
         }
+    }
+
+    /** Prepares a JVM like this one. Its environment is empty, so that no variable of the machine gives it options. */
+    public static ProcessBuilder java(List<String> arguments) {
+        ProcessBuilder builder = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        builder.command().addAll(arguments);
+        builder.environment().clear();
+        builder.environment().put("LC_ALL", "C.UTF-8"); // for the names of files
+        return builder.redirectErrorStream(true);
     }
 }

@@ -73,10 +73,14 @@
     <test.forks>3</test.forks>
     <test.agent />
     <!-- The tags of the tests that are left out. ./rondo test chooses them by its tier, and by what is installed. -->
-    <excluded.tags>redis8,valkey,s3,node,python,applications,spring,browser,helm</excluded.tags>
+    <excluded.tags>redis8,valkey,s3,node,python,resp3,applications,spring,browser,helm</excluded.tags>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
     <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Dsun.misc.unsafe.memory.access=allow</test.jvm>
+    <!-- The result of a test does not depend on the user's language and environment. -->
+    <test.locale>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.country=US</test.locale>
+    <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,RONDO_JAVA_OPTS,RONDO_FROM_AUTH,REDISCLI_AUTH,NOTIFY_SOCKET,AWS_ENDPOINT_URL,AWS_ENDPOINT_URL_S3,AWS_PROFILE</surefire.excludedEnvironmentVariables>
+    <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
   </properties>
 
   <dependencyManagement>
@@ -418,7 +422,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm} @{test.agent} -Drondo.hash-seed=1</argLine>
+            <argLine>${test.jvm} ${test.locale} @{test.agent} -Drondo.hash-seed=1</argLine>
             <forkCount>${test.forks}</forkCount>
             <excludedGroups>${excluded.tags}</excludedGroups>
           </configuration>
@@ -428,7 +432,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>${test.jvm}</argLine>
+            <argLine>${test.jvm} ${test.locale}</argLine>
           </configuration>
           <executions>
             <!-- Tests that need the whole machine, because they load it or measure time. -->
@@ -450,7 +454,7 @@
                 <goal>verify</goal>
               </goals>
               <configuration>
-                <argLine>${test.jvm} -Drondo.reuse-jvms=true</argLine>
+                <argLine>${test.jvm} ${test.locale} -Drondo.reuse-jvms=true</argLine>
                 <forkCount>2</forkCount>
                 <excludedGroups>alone,soak,${excluded.tags}</excludedGroups>
                 <runOrder>alphabetical</runOrder> <!-- the last packages have short tests, so all forks end together -->

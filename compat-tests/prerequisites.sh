@@ -4,7 +4,7 @@
 # A test that needs such a program has a tag. The function prepare_TAG finds or installs the program. If it can't, it
 # sets $missing to what is not tested, and to the remedy.
 
-optional_tags='redis8 valkey s3 node python resp3 applications spring browser helm'
+optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm'
 
 # Installs packages of the system, without starting any service of theirs.
 install_script='
@@ -44,14 +44,23 @@ has_programs() {
     done
 }
 
+# Whether a command succeeds without the user's settings. Tests start their programs in that way.
+works() {
+    env -i PATH="$PATH" HOME=/nonexistent "$@" >/dev/null 2>&1 </dev/null
+}
+
 # Too many tests need Redis to go on without it.
 prepare_redis() {
-    set -- redis-server redis-cli redis-benchmark openssl
+    set -- redis-server redis-cli redis-benchmark
     has_programs "$@" && return 0
-    echo "Installing Redis and OpenSSL..." >&2
-    install_packages redis-tools redis-server openssl
-    has_programs "$@" ||
-        fail "this needs Redis, 7.0 or newer, and OpenSSL (Debian, Ubuntu: apt-get install redis-server redis-tools openssl)."
+    echo "Installing Redis..." >&2
+    install_packages redis-tools redis-server
+    has_programs "$@" || fail "this needs Redis, 7.0 or newer (Debian, Ubuntu: apt-get install redis-server redis-tools)."
+}
+
+prepare_openssl() {
+    has_programs openssl || install_packages openssl
+    has_programs openssl || missing="TLS with the keys and certificates of OpenSSL. Install openssl."
 }
 
 # Whether a version of a server is anywhere on the PATH: has_server PROGRAM PRODUCT VERSION
@@ -92,7 +101,7 @@ prepare_s3() {
 # Installs the clients for Node.js beside their scripts, from the registry that npm is configured for.
 prepare_node() {
     folder=$root/compat-tests/clients/src/test/node
-    node_major=$(node --version 2>/dev/null </dev/null | sed -n 's/^v\([0-9]*\).*/\1/p')
+    node_major=$(env -i PATH="$PATH" node --version 2>/dev/null </dev/null | sed -n 's/^v\([0-9]*\).*/\1/p')
     if [ "${node_major:-0}" -lt 20 ] || ! has_programs npm; then
         missing="ioredis, node-redis, BullMQ, and tests that combine them with others. Install Node.js, 20 or newer, and npm."
     elif [ ! "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ]; then
@@ -109,7 +118,7 @@ prepare_node() {
 # The system's packages are for the system's Python, which need not be the first in the path.
 find_python() {
     for python in /usr/bin/python3 python3; do
-        if "$python" -I -c "import $1" 2>/dev/null; then
+        if works "$python" -c "import $1"; then
             export RONDO_PYTHON="$python"
             return 0
         fi
@@ -127,14 +136,14 @@ prepare_python() {
 
 # Debian's redis-py has no RESP3.
 prepare_resp3() {
-    export RONDO_PYTHON_RESP3="$root/target/redis-py/bin/python3"
-    "$RONDO_PYTHON_RESP3" -I -c 'import redis' 2>/dev/null || install_in_target redis-py redis-py=7.4
-    "$RONDO_PYTHON_RESP3" -I -c 'import redis' 2>/dev/null || missing="redis-py with RESP3. Install micromamba."
+    set -- "$root/target/redis-py/bin/python3" -c 'import redis'
+    works "$@" || install_in_target redis-py redis-py=7.4
+    works "$@" || missing="redis-py with RESP3. Install micromamba."
 }
 
 find_applications() {
-    has_programs sidekiq &&
-        php -r 'require "Illuminate/autoload.php"; new Redis();' >/dev/null 2>&1 </dev/null &&
+    works sidekiq --version &&
+        works php -r 'require "Illuminate/autoload.php"; new Redis();' &&
         find_python redis.cluster,celery,rq,django,django_redis
 }
 

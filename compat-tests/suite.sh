@@ -116,7 +116,7 @@ choose_tier() {
     case $tier in
         '')
             goals="-pl server/junit,compat-tests/smoke -am verify"
-            excluded=slow,redis
+            excluded=slow,redis,$(echo "$optional_tags" | tr ' ' ,)
             record "not run: The format check, static analysis, the slow cluster tests, and all that needs more than a" \
                 "JDK: Redis and Valkey, other clients, applications, the browser, packages. ./rondo test all runs them."
             ;;

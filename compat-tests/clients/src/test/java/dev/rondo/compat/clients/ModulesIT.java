@@ -1,6 +1,7 @@
 package dev.rondo.compat.clients;
 
 import dev.rondo.compat.testkit.ChildProcessBuilder;
+import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
@@ -92,18 +93,25 @@ class ModulesIT {
         }
     }
 
-    /** Debian's redis-py has no RESP3. {@code ./rondo test} finds a newer one, or says that there is none. */
     @Test
     @Tag("python")
     void redisPyMakesItsCalls() {
-        String newer = System.getenv("RONDO_PYTHON_RESP3");
-        String python = newer == null ? ChildProcessBuilder.PYTHON : newer;
-        List<String> protocols = newer == null ? List.of("2") : List.of("2", "3");
+        runRedisPy(ChildProcessBuilder.PYTHON, "2");
+    }
+
+    /** Debian's redis-py has no RESP3. {@code ./rondo test all} installs a newer one. */
+    @Test
+    @Tag("resp3")
+    void aNewerRedisPyMakesItsCallsInBothProtocols() {
+        runRedisPy(RepositoryRoot.find().resolve("target/redis-py/bin/python3").toString(), "2", "3");
+    }
+
+    private static void runRedisPy(String python, String... protocols) {
         ChildProcessBuilder program =
                 ClientScript.program("python", python, "modules.py", portOf(plain), portOf(cluster.node(0)));
-        program.command().addAll(protocols);
+        program.command().addAll(List.of(protocols));
         try (ClientScript script = ClientScript.start(program)) {
-            script.awaitChecks(protocols.size() * CHECKS_PER_PROTOCOL);
+            script.awaitChecks(protocols.length * CHECKS_PER_PROTOCOL);
         }
     }
 

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * redis-py: the checks themselves are the script of src/test/python. Maven leaves this class out unless it is called
- * with {@code -Dexcluded.tags=none}; {@code ./rondo test} does so where there is a Python that has redis-py.
+ * with {@code -Dexcluded.tags=none}; {@code ./rondo test all} does so where there is a Python that has redis-py.
  */
 @Tag("python")
 class PythonClientIT {

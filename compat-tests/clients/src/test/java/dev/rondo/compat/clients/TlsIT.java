@@ -28,12 +28,14 @@ import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 
 /** Real clients with TLS on a cluster of two nodes. They must be sent from node to node with TLS too. */
+@Tag("openssl")
 class TlsIT {
     private static final int KEYS = 8;
 

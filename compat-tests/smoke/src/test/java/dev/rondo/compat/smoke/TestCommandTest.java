@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +48,8 @@ class TestCommandTest {
         tools = Files.createDirectory(clone.resolve("tools"));
         for (String script : SCRIPTS) {
             Files.createDirectories(clone.resolve(script).getParent());
-            Files.copy(RepositoryRoot.find().resolve(script), clone.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.copy(
+                    RepositoryRoot.find().resolve(script), clone.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
         }
         Files.createDirectory(clone.resolve("membership"));
         Path tests = Files.createDirectories(clone.resolve("server/core/src/test/java/dev/rondo/server"));
@@ -168,7 +170,7 @@ class TestCommandTest {
         for (String tool : List.of("dirname", "readlink", "sed")) {
             install(tool, "PATH=/usr/bin:/bin exec " + tool + " \"$@\"");
         }
-        ProcessBuilder command = command();
+        ChildProcessBuilder command = command();
         command.environment().put("PATH", tools.toString());
         assertContains(outputOf(command.start(), 1), "rondo: Maven is missing.", "apt-get install maven");
 
@@ -192,9 +194,8 @@ class TestCommandTest {
 
             assertContains(outputOf(run, 130), "rondo: interrupted.");
             // A process that has ended has no command, even if nobody has collected its exit code yet.
-            await().atMost(PATIENCE)
-                    .until(() -> started.stream()
-                            .allMatch(each -> each.info().command().isEmpty()));
+            await().atMost(PATIENCE).until(() -> started.stream()
+                    .allMatch(each -> each.info().command().isEmpty()));
         } finally {
             started.forEach(ProcessHandle::destroyForcibly);
         }
@@ -214,14 +215,13 @@ class TestCommandTest {
         return outputOf(command(arguments).start(), exitCode);
     }
 
-    private ProcessBuilder command(String... arguments) {
-        ProcessBuilder command = new ProcessBuilder(clone.resolve("rondo").toString(), "test")
+    private ChildProcessBuilder command(String... arguments) {
+        ChildProcessBuilder command = new ChildProcessBuilder(
+                        clone.resolve("rondo").toString(), "test")
                 .redirectErrorStream(true)
                 .redirectOutput(clone.resolve("output").toFile());
         command.command().addAll(List.of(arguments));
-        command.environment().clear();
         command.environment().put("PATH", tools + ":" + System.getenv("PATH"));
-        command.environment().put("JAVA_HOME", System.getProperty("java.home"));
         return command;
     }
 

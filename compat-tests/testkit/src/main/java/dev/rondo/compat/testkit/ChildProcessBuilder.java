@@ -20,7 +20,7 @@ import java.util.Map;
  * <p>For one thread at a time.
  */
 public final class ChildProcessBuilder {
-    /** The Python that has redis-py. {@code ./rondo test} says which that is. */
+    /** The Python that has redis-py. {@code ./rondo test all} says which that is. */
     public static final String PYTHON = System.getenv().getOrDefault("RONDO_PYTHON", "/usr/bin/python3");
 
     /** Variables that say where programs are, and the options of benchmarks and of the launcher's builds. */

@@ -69,7 +69,7 @@ class ChildProcessesTest {
     @Test
     void noTestStartsAProgramInAnotherWay() throws IOException {
         List<Path> others = new ArrayList<>();
-        for (String module : List.of("testkit", "clients", "differential", "chaos", "bench")) {
+        for (String module : List.of("testkit", "smoke", "clients", "differential", "chaos", "bench")) {
             for (String part : List.of("src/main/java", "src/test/java")) {
                 Path folder = RepositoryRoot.find().resolve("compat-tests/" + module + "/" + part);
                 try (Stream<Path> files = Files.exists(folder) ? Files.walk(folder) : Stream.empty()) {

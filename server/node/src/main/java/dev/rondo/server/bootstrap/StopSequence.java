@@ -71,7 +71,7 @@ final class StopSequence {
     private final Watchdog watchdog;
     private final Departure departure;
     // Both are made in advance, while there is memory.
-    private final Runnable outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
+    private final Runnable outOfHeapNotice;
     private final Runnable[] outOfHeapSteps;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile boolean closing;
@@ -114,6 +114,7 @@ final class StopSequence {
         this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
         this.departure = new Departure(raft, gracefulLeave, this::leaveTimeoutMs, this::close);
+        this.outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
         this.outOfHeapSteps = steps(0, ClusterService::crash).toArray(Runnable[]::new);
     }
 

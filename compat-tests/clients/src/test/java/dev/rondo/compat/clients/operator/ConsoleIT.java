@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /**
  * A user who has logged in clicks through the console of a cluster of three nodes. Maven leaves this class out unless
- * it is called with {@code -Dexcluded.tags=none}; {@code ./rondo test} does so, and installs the browser.
+ * it is called with {@code -Dexcluded.tags=none}; {@code ./rondo test all} does so, and installs the browser.
  */
 @Tag("browser")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

@@ -92,7 +92,11 @@ public final class ChildProcessBuilder {
         return this;
     }
 
-    /** @throws IOException if the program can't be started, or if this JVM is ending */
+    /**
+     * Starts the program.
+     *
+     * @throws IOException if the program can't be started, or if this JVM is ending
+     */
     public Process start() throws IOException {
         return ChildProcesses.start(builder);
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ import org.slf4j.LoggerFactory;
 /** A node that has run out of heap ends, and says why. */
 class OutOfHeapTest {
     private static final String SENTENCE = "has run out of memory";
+    private static final String FREED = "The heap has room again";
     private static final String CLASS_PATH = System.getProperty("java.class.path");
     /** Each failed allocation stops all threads for several collections. In the pause after it, the node can run. */
     private static final long PAUSE_NS = 200_000_000;
@@ -47,6 +49,7 @@ class OutOfHeapTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-XX:+UseSerialGC", "-XX:+UseG1GC"})
+    @Tag("slow")
     void aProcessExitsWithASentence(String collector) throws IOException, InterruptedException {
         String output =
                 SeparateJvm.outputOf(OwnProcess.class, 1, CLASS_PATH, folder, collector, "-Xmx48m", "-Ddir=" + folder);
@@ -60,7 +63,18 @@ class OutOfHeapTest {
         assertFalse(output.contains("in thread \"watchdog\""), "the watchdog survives a full heap: " + output);
     }
 
+    /** The node regards such a heap as exhausted even with the memory that it has kept for its stop. */
     @Test
+    @Tag("slow")
+    void anEmbeddedNodeStopsInALargeHeapToo() throws IOException, InterruptedException {
+        String output = SeparateJvm.outputOf(Embedded.class, 0, CLASS_PATH, folder, "-XX:+UseG1GC", "-Xmx600m");
+        assertTrue(output.contains(SENTENCE), output);
+        assertTrue(
+                output.substring(0, output.indexOf(FREED)).contains("Stopped"), "it needs no more memory: " + output);
+    }
+
+    @Test
+    @Tag("slow")
     void anEmbeddedNodeFinishesItsStopWhenMemoryReturns() throws IOException, InterruptedException {
         String output = SeparateJvm.outputOf(Greedy.class, 0, CLASS_PATH, folder, "-XX:+UseSerialGC", "-Xmx48m");
         assertTrue(output.contains(SENTENCE), output);
@@ -131,6 +145,7 @@ class OutOfHeapTest {
             new Thread(() -> keepTheHeapFull(node::isRunning)).start();
             int exitCode = node.awaitStop();
             ballast = null;
+            System.out.println(FREED);
             assertEquals(1, exitCode);
             assertThrows(UncheckedIOException.class, () -> WireClient.to(port));
         }

@@ -29,6 +29,8 @@ public final class HeapWatch implements AutoCloseable {
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 100);
     private static final int PIECE_BYTES = 16 * 1024;
     private static final int RESERVE_BYTES = 2 << 20;
+    /** What a step of the end needs. The reserve must be enough, whatever the size of the heap. */
+    private static final long STEP_BYTES = Math.min(MIN_FREE_BYTES, RESERVE_BYTES / 4);
 
     private final MemoryUse memory;
     private final Thread thread = new Thread(this::watch, "heap-watch");
@@ -61,7 +63,7 @@ public final class HeapWatch implements AutoCloseable {
     }
 
     private void watch() {
-        for (int failures = 0; !isClosed; failures = isExhausted() ? failures + 1 : 0) {
+        for (int failures = 0; !isClosed; failures = lacks(MIN_FREE_BYTES) ? failures + 1 : 0) {
             if (mustEnd(failures)) {
                 isEnding = true;
                 reserve = null;
@@ -86,7 +88,7 @@ public final class HeapWatch implements AutoCloseable {
      */
     public boolean tryToRun(Runnable step) {
         try {
-            if (!isExhausted()) {
+            if (!lacks(STEP_BYTES)) {
                 step.run();
                 return true;
             }
@@ -108,16 +110,16 @@ public final class HeapWatch implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    private boolean isExhausted() {
+    private boolean lacks(long bytes) {
         try {
             Runtime runtime = Runtime.getRuntime();
             long freeBytes = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
-            if (canary.get() != null && freeBytes >= MIN_FREE_BYTES) {
+            if (canary.get() != null && freeBytes >= bytes) {
                 return false;
             }
             canary = new SoftReference<>(new Object());
             List<SoftReference<byte[]>> pieces = new ArrayList<>();
-            while (canary.get() != null && (long) pieces.size() * PIECE_BYTES < MIN_FREE_BYTES) {
+            while (canary.get() != null && (long) pieces.size() * PIECE_BYTES < bytes) {
                 pieces.add(new SoftReference<>(new byte[PIECE_BYTES]));
             }
             return canary.get() == null;

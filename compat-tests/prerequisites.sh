@@ -161,8 +161,10 @@ prepare_spring() {
     built=$example/target/shop.jar
     [ ! -f "$built" ] || [ -n "$(find "$example/pom.xml" "$example/src" -newer "$built")" ] || return 0
     echo "Building the example for Spring Boot..." >&2
-    maven -f "$example/pom.xml" package >"$root/target/spring.log" 2>&1 ||
-        missing="Spring Boot. Maven could not build the example; see $root/target/spring.log"
+    maven -f "$example/pom.xml" package >"$root/target/spring.log" 2>&1 && return 0
+    ! grep -q 'COMPILATION ERROR' "$root/target/spring.log" ||
+        fail "the example for Spring Boot does not compile; see $root/target/spring.log"
+    missing="Spring Boot. Maven could not build the example; see $root/target/spring.log"
 }
 
 prepare_browser() {

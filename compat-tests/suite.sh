@@ -4,6 +4,10 @@
 log=$root/target/test.log
 job=
 
+# Runs a command, and ends its process group if the process $0 is killed.
+# shellcheck disable=SC2016
+watched='(while kill -0 "$0"; do sleep 1; done; kill -TERM 0) >/dev/null 2>&1 & exec "$@"'
+
 # Ends all processes of the job, also frozen ones and those that have lost their parent. They get 10 s to clean up.
 end_job() {
     [ -n "$job" ] || return 0
@@ -20,7 +24,7 @@ end_job() {
 }
 
 interrupt() {
-    trap '' HUP INT TERM
+    trap '' HUP INT QUIT TERM
     end_job
     echo "rondo: interrupted. All processes of the tests have ended. To go on, run the command again." >&2
     exit 130
@@ -35,15 +39,16 @@ logged_maven() {
     sed -u -E '/^\[INFO\] BUILD (SUCCESS|FAILURE)$/d; /^\[INFO\] .* SUCCESS \[.*\]$/d' <"$progress" | tee -a "$log" |
         sed -u -n -E 's/^\[INFO\] Building (Rondo.*) [0-9][^ ]* +\[[0-9]+\/[0-9]+\]$/\1/p
             s/.*\] Tests run: .* Time elapsed: ([0-9]+).* s (<<< )?(FAILURE! )?-- in dev\.rondo\.(.*)/  \3\4, \1 s/p' &
-    trap interrupt HUP INT TERM
+    trap interrupt HUP INT QUIT TERM
     # shellcheck disable=SC2086
-    (cd "$root" && exec setsid mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") >"$progress" 2>&1 &
+    (cd "$root" && exec setsid sh -c "$watched" $$ mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") \
+        >"$progress" 2>&1 &
     job=$!
     status=0
     wait "$job" || status=$?
     end_job
     wait
-    trap - HUP INT TERM
+    trap - HUP INT QUIT TERM
     rm -f "$progress"
     return "$status"
 }
@@ -60,7 +65,7 @@ run_lint() {
     fi
     echo "Checking the format, and analyzing the code..."
     record "step: ./rondo lint"
-    if logged_maven -Plint test-compile >/dev/null; then
+    if logged_maven -Plint --threads 2 test-compile >/dev/null; then
         record "ran: the format check and static analysis"
     else
         record "failed"
@@ -91,6 +96,7 @@ find_test_class() {
 choose_class() {
     name=${1%%#*}
     find_test_class "$name"
+    find_references # tests without their tags prefer them too
     modules=$(echo "$files" | sed 's|/src/test/.*||' | sort -u | paste -s -d , -)
     pattern=$(echo "$1" | sed 's/#/*#/') # the method may be in a nested class
     goals="-pl $modules -am -Dsurefire.failIfNoSpecifiedTests=false"
@@ -132,10 +138,21 @@ choose_tier() {
             ;;
         coverage)
             goals="-Pcoverage -pl server/cli -am verify"
+            prepare openssl
             rm -f "$root/membership/target/jacoco.exec" "$root"/server/*/target/jacoco.exec
-            record "ran: JaCoCo. Its report is target/coverage/index.html"
+            echo "The report will be in $root/target/coverage/index.html"
             ;;
     esac
+}
+
+# Prints each argument after a blank, in a form that a shell reads as the same.
+quoted() {
+    for argument in "$@"; do
+        case $argument in
+            *[!A-Za-z0-9_=./,:-]*) printf " '%s'" "$(printf %s "$argument" | sed "s/'/'\"'\"'/g")" ;;
+            *) printf ' %s' "$argument" ;;
+        esac
+    done
 }
 
 # run_tests [all|soak|coverage] [CLASS[#METHOD]] [FLAG OF MAVEN]...
@@ -154,9 +171,10 @@ run_tests() {
     remove_outdated_classes
     # Maven would keep a jar that is only older than a source, and the launcher would then build it during a test.
     case $goals in *verify) ! is_stale "$jar" membership server || rm -f "$jar" ;; esac
-    record "step: ./rondo test${tier:+ $tier}${class:+ $class}${*:+ $*}"
+    flags=$(quoted "$@")
+    record "step: ./rondo test${tier:+ $tier}${class:+ $class}$flags"
     # shellcheck disable=SC2086
     logged_maven -Dmaven.test.failure.ignore=true "-Dexcluded.tags=$excluded" "$@" $goals || record "failed"
-    awk -v repeat="$repeat" -v flags="${*:+ $*}" -v seconds="$(($(date +%s) - began))" -v log_file="$log" \
+    awk -v repeat="$repeat" -v flags="$flags" -v seconds="$(($(date +%s) - began))" -v log_file="$log" \
         -f "$root/compat-tests/summary.awk" "$log"
 }

@@ -40,7 +40,7 @@ function begin_failed_test(name,    class, method) {
     begin_failure(name, repeat " " class method flags)
 }
 
-/^\[rondo\] step: / { step = after("step: "); errors = 0 }
+/^\[rondo\] step: / { step = after("step: "); errors = 0; split("", reported) }
 /^\[rondo\] ran: / { ran_text = ran_text "  " after("ran: ") "\n" }
 /^\[rondo\] not run: / { not_run_text = not_run_text "  " after("not run: ") "\n" }
 
@@ -52,7 +52,6 @@ function begin_failed_test(name,    class, method) {
 /^\[INFO\] Building Rondo.*\[[0-9]+\/[0-9]+\]$/ {
     module = after("Building ")
     sub(/ [0-9][^ ]* +\[.*/, "", module)
-    errors = 0
 }
 
 /^\[INFO\] Rondo.* SKIPPED$/ && step != "./rondo lint" {

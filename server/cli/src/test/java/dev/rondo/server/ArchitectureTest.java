@@ -15,6 +15,7 @@ import com.tngtech.archunit.core.domain.JavaField;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
@@ -31,6 +32,7 @@ import java.util.stream.IntStream;
 import org.slf4j.Logger;
 
 /** Which package may use which: a reader who goes through them in this order meets nothing unexplained. */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainCode.class)
 class ArchitectureTest {
     private static final String SERVER = "dev.rondo.server.";

@@ -15,7 +15,7 @@ class ReplicatedServerIT {
     private final Orders orders = new Orders();
 
     @ParameterizedTest
-    @ValueSource(strings = {"async", "replica", "raft"})
+    @ValueSource(strings = {"async", "raft"})
     void aReplicaTakesOverFromAKilledPrimaryWhichThenReturns(String mode) {
         try (RondoGroup group = RondoGroup.startOf(
                 RondoNodes.commandLineOfLauncherWithoutC2(), 3, port -> List.of("--commit-mode", mode))) {

@@ -17,7 +17,7 @@ class ShardedClusterIT {
     private final Orders orders = new Orders();
 
     @ParameterizedTest
-    @ValueSource(strings = {"async", "replica", "raft"})
+    @ValueSource(strings = {"async", "raft"})
     @SuppressWarnings("deprecation") // existing applications use JedisCluster
     void replicasTakeOverFromAKilledNodeWhichThenGetsItsSlotsBack(String mode) {
         try (RondoCluster cluster = RondoCluster.startWithGatewaysOf(

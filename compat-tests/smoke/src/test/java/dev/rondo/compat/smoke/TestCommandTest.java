@@ -79,13 +79,13 @@ class TestCommandTest {
                         """,
                 0);
 
-        String output = run(1, "-Drondo.commit-mode=raft");
+        String output = run(1, "-Dmode=raft", "-Dfolder=a b");
 
         assertContains(
                 output,
-                "repeat: ./rondo test TlsTest#works -Drondo.commit-mode=raft\n",
+                "repeat: ./rondo test TlsTest#works -Dmode=raft '-Dfolder=a b'\n",
                 "expected: <1> but was: <2>\n  RelayTest\n",
-                "repeat: ./rondo test RelayTest -Drondo.commit-mode=raft\n",
+                "repeat: ./rondo test RelayTest -Dmode=raft '-Dfolder=a b'\n",
                 "10 passed, 2 failed");
         assertFalse((output + Files.readString(clone.resolve("target/test.log"))).contains("SUCCESS"), output);
     }
@@ -110,6 +110,7 @@ class TestCommandTest {
                 CORE_PASSES
                         + """
                         [ERROR] /rondo/Relay.java:[6,1] reached end of file while parsing
+                        [INFO] Building Rondo examples 0.1.0-SNAPSHOT                            [10/11]
                         [INFO] Rondo command line ................................. SKIPPED
                         """,
                 1);
@@ -198,6 +199,22 @@ class TestCommandTest {
                     .allMatch(each -> each.info().command().isEmpty()));
         } finally {
             started.forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
+    void mavenEndsIfTheScriptIsKilled() throws Exception {
+        install("mvn", "echo $$ >pid && mv pid maven && exec sleep 120");
+        Process run = command().start();
+        await().atMost(PATIENCE).until(() -> Files.exists(clone.resolve("maven")));
+        long pid = Long.parseLong(Files.readString(clone.resolve("maven")).strip());
+        ProcessHandle maven = ProcessHandle.of(pid).orElseThrow();
+        try {
+            run.destroyForcibly();
+
+            await().atMost(PATIENCE).until(() -> maven.info().command().isEmpty());
+        } finally {
+            maven.destroyForcibly();
         }
     }
 

@@ -49,6 +49,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -210,6 +211,7 @@ class LargeCopyTest {
     // ---- one moment ----
 
     @Test
+    @Tag("slow")
     void theFileShowsTheMomentOfTheImageAndSoDoesACopyForAReplica() throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             locked(slots, this::refill);

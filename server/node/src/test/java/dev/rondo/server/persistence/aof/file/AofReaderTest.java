@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -161,6 +162,7 @@ class AofReaderTest {
     }
 
     @Test
+    @Tag("slow")
     void aPowerFailureLosesOnlyWhatWasNotForced() throws IOException {
         int torn = 0;
         for (int seed = 0; seed < 200; seed++) {

@@ -47,16 +47,7 @@ public final class ClusterSecurity {
     }
 
     private ClusterSecurity(String clusterName, boolean requiresTls, String... secrets) {
-        check(!clusterName.isBlank(), "the cluster name must not be empty");
-        check(
-                clusterName.length() <= MAX_NAME_LENGTH,
-                "the cluster name must not have more than " + MAX_NAME_LENGTH + " characters");
-        for (String secret : secrets) {
-            check(
-                    secret.length() >= MIN_SECRET_LENGTH,
-                    "a cluster secret must have at least " + MIN_SECRET_LENGTH
-                            + " characters; 'openssl rand -hex 32' makes a good one");
-        }
+        validate(clusterName, secrets);
         this.clusterName = clusterName;
         this.requiresTls = requiresTls;
         this.versions = () -> ProtocolVersions.SUPPORTED;
@@ -95,6 +86,24 @@ public final class ClusterSecurity {
     /** A copy for a node of a replicated server, which refuses the nodes of sharded clusters. */
     public ClusterSecurity unsharded() {
         return new ClusterSecurity(this, versions, raftCluster, true);
+    }
+
+    /**
+     * Checks a name and secrets. It derives no keys, which is slow.
+     *
+     * @throws IllegalArgumentException with a sentence for the user
+     */
+    public static void validate(String clusterName, String... secrets) {
+        check(!clusterName.isBlank(), "the cluster name must not be empty");
+        check(
+                clusterName.length() <= MAX_NAME_LENGTH,
+                "the cluster name must not have more than " + MAX_NAME_LENGTH + " characters");
+        for (String secret : secrets) {
+            check(
+                    secret.length() >= MIN_SECRET_LENGTH,
+                    "a cluster secret must have at least " + MIN_SECRET_LENGTH
+                            + " characters; 'openssl rand -hex 32' makes a good one");
+        }
     }
 
     private static void check(boolean good, String sentence) {

@@ -28,6 +28,17 @@ final class BusSecret {
      * @throws StartException if the bus would be open to other machines, or if directives contradict one another
      */
     static BusConfig of(Config config, BusConfig bus) throws StartException {
+        check(config, bus);
+        warnIfPasswordsMislead(config);
+        String name = config.get(Config.CLUSTER_NAME);
+        return bus.withSecurity(
+                config.get(Config.SECRET_OPTIONAL)
+                        ? ClusterSecurity.withOptionalSecret(name, config.get(Config.CLUSTER_SECRET))
+                        : ClusterSecurity.of(name, secrets(config)));
+    }
+
+    /** Makes the checks of {@link #of}, without the slow derivation of keys. */
+    static void check(Config config, BusConfig bus) throws StartException {
         String secret = config.get(Config.CLUSTER_SECRET);
         boolean isOptional = config.get(Config.SECRET_OPTIONAL);
         String old = config.get(Config.CLUSTER_OLD_SECRET);
@@ -48,18 +59,20 @@ final class BusSecret {
             throw new StartException("tls-cluster needs cluster-secret, because the TLS between nodes comes from the"
                     + " secret; a certificate alone does not make a node");
         }
-        String name = config.get(Config.CLUSTER_NAME);
-        String[] secrets =
-                Stream.of(secret, old).filter(each -> !each.isEmpty()).toArray(String[]::new);
         try {
-            return bus.withSecurity(
-                    isOptional ? ClusterSecurity.withOptionalSecret(name, secret) : ClusterSecurity.of(name, secrets));
+            ClusterSecurity.validate(config.get(Config.CLUSTER_NAME), secrets(config));
         } catch (IllegalArgumentException e) {
             throw new StartException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    static void warnIfPasswordsMislead(Config config) {
+    private static String[] secrets(Config config) {
+        return Stream.of(config.get(Config.CLUSTER_SECRET), config.get(Config.CLUSTER_OLD_SECRET))
+                .filter(each -> !each.isEmpty())
+                .toArray(String[]::new);
+    }
+
+    private static void warnIfPasswordsMislead(Config config) {
         if (isOpen(config)
                 && !(config.get(Config.REQUIRE_PASS).isEmpty()
                         && config.get(Config.ACL_FILE).isEmpty())) {

@@ -95,7 +95,7 @@ public final class ClusterAddress {
     /** Checks the address, the seeds and the secrets of the cluster bus. */
     void checkBus() throws StartException {
         try {
-            BusSecret.of(config, BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
+            BusSecret.check(config, BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
         } catch (IllegalArgumentException e) {
             throw new StartException(e);
         }
@@ -110,7 +110,6 @@ public final class ClusterAddress {
     public BusConfig bus(KnownPeers peers, long startNs) throws StartException {
         BusConfig open = peers.addTo(BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
         BusConfig bus = BusSecret.of(config, open);
-        BusSecret.warnIfPasswordsMislead(config);
         Map<String, String> settings = new HashMap<>();
         Config.directives().stream()
                 .filter(Directive::isInTable)

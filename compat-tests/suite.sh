@@ -4,9 +4,22 @@
 log=$root/target/test.log
 job=
 
-# Runs a command, and ends its process group if the process $0 is killed.
+# The script of the job: sh -c "$job_script" PID LINT_LOG COMMAND...
+# It ends its process group if the process PID is killed. Unless LINT_LOG is empty, lint runs beside the command, in
+# the time that the tests leave: they often wait. It leaves the file LINT_LOG.passed.
 # shellcheck disable=SC2016
-watched='(while kill -0 "$0"; do sleep 1; done; kill -TERM 0) >/dev/null 2>&1 & exec "$@"'
+job_script='
+    (while kill -0 "$0"; do sleep 1; done; kill -TERM 0) >/dev/null 2>&1 &
+    lint_log=$1
+    shift
+    [ -n "$lint_log" ] || exec "$@"
+    (nice -n 19 mvn -B -ntp ${RONDO_MVN_OPTS:-} -Plint test-compile && : >"$lint_log.passed") >"$lint_log" 2>&1 &
+    lint=$!
+    "$@"
+    status=$?
+    wait "$lint"
+    exit "$status"
+'
 
 # Ends all processes of the job, also frozen ones and those that have lost their parent. They get 10 s to clean up.
 end_job() {
@@ -41,8 +54,8 @@ logged_maven() {
             s/.*\] Tests run: .* Time elapsed: ([0-9]+).* s (<<< )?(FAILURE! )?-- in dev\.rondo\.(.*)/  \3\4, \1 s/p' &
     trap interrupt HUP INT QUIT TERM
     # shellcheck disable=SC2086
-    (cd "$root" && exec setsid sh -c "$watched" $$ mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") \
-        >"$progress" 2>&1 &
+    (cd "$root" && exec setsid sh -c "$job_script" $$ "$lint_log" \
+        mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") >"$progress" 2>&1 &
     job=$!
     status=0
     wait "$job" || status=$?
@@ -58,16 +71,21 @@ record() {
     printf '\n[rondo] %s\n' "$*" >>"$log"
 }
 
-run_lint() {
+choose_lint() {
     if [ "$java_major" -gt 25 ]; then
         record "not run: The format check and static analysis. They depend on the compiler, and need Java 17 to 25."
-        return 0
+    else
+        lint_log=$root/target/lint.log
+        rm -f "$lint_log.passed"
     fi
-    echo "Checking the format, and analyzing the code..."
-    record "step: ./rondo lint"
-    if logged_maven -Plint --threads 2 test-compile >/dev/null; then
+}
+
+record_lint() {
+    if [ -f "$lint_log.passed" ]; then
         record "ran: the format check and static analysis"
     else
+        record "step: ./rondo lint"
+        grep -E '^\[(ERROR|WARNING)\]' "$lint_log" >>"$log" || true
         record "failed"
     fi
 }
@@ -130,7 +148,7 @@ choose_tier() {
             goals=verify
             prepare redis $optional_tags
             record "not run: The soak tests. ./rondo test soak runs them."
-            run_lint
+            choose_lint
             ;;
         soak)
             goals=verify
@@ -162,7 +180,7 @@ run_tests() {
     began=$(date +%s)
     mkdir -p "$root/target"
     : >"$log"
-    tier='' class='' excluded=none
+    tier='' class='' lint_log='' excluded=none
     case ${1:-} in all | soak | coverage) tier=$1 && shift ;; esac
     case ${1:--} in -*) ;; *) class=$1 && shift ;; esac
     if [ -n "$class" ]; then choose_class "$class"; else choose_tier; fi
@@ -175,6 +193,7 @@ run_tests() {
     record "step: ./rondo test${tier:+ $tier}${class:+ $class}$flags"
     # shellcheck disable=SC2086
     logged_maven -Dmaven.test.failure.ignore=true "-Dexcluded.tags=$excluded" "$@" $goals || record "failed"
+    [ -z "$lint_log" ] || record_lint
     awk -v repeat="$repeat" -v flags="$flags" -v seconds="$(($(date +%s) - began))" -v log_file="$log" \
         -f "$root/compat-tests/summary.awk" "$log"
 }

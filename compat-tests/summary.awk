@@ -54,7 +54,7 @@ function begin_failed_test(name,    class, method) {
     sub(/ [0-9][^ ]* +\[.*/, "", module)
 }
 
-/^\[INFO\] Rondo.* SKIPPED$/ && step != "./rondo lint" {
+/^\[INFO\] Rondo.* SKIPPED$/ {
     skipped_module = after("] ")
     sub(/ [ .]*SKIPPED$/, "", skipped_module)
     not_run_text = not_run_text "  " skipped_module ", because Maven stopped before it.\n"

@@ -119,6 +119,27 @@ class TestCommandTest {
     }
 
     @Test
+    void theWholeSuiteHasTheResultOfLintOrSaysWhyNot() throws Exception {
+        Files.writeString(
+                clone.resolve("compat-tests/prerequisites.sh"),
+                "optional_tags=helm; prepare_redis() { :; }; prepare_helm() { missing='The chart. Install Helm.'; }");
+        Files.writeString(clone.resolve("printed"), CORE_PASSES);
+        install("java", "echo jdk.compiler@17.0.15");
+        install("mvn", "case $* in *-Plint*) . ./lint ;; *) cat printed ;; esac");
+        ChildProcessBuilder all = command("all");
+        all.environment().remove("JAVA_HOME");
+
+        Files.writeString(clone.resolve("lint"), "exit 0");
+        assertContains(outputOf(all.start(), 0), "Ran:\n  the format check", "Not run:\n  The chart. Install Helm.");
+
+        Files.writeString(clone.resolve("lint"), "echo '[WARNING] /rondo/Slot.java:[7,1] [NullAway] null'; exit 1");
+        assertContains(outputOf(all.start(), 1), "repeat: ./rondo lint\n    /rondo/Slot.java:[7,1] [NullAway]");
+
+        install("java", "echo jdk.compiler@26");
+        assertContains(outputOf(all.start(), 0), "need Java 17 to 25");
+    }
+
+    @Test
     void aRunWithoutAnyTestFails() throws Exception {
         mavenPrints("", 0);
 

@@ -13,6 +13,7 @@ import dev.rondo.server.resp.Ascii;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -44,18 +45,29 @@ class LastRepliesTest {
         }
     }
 
-    /** The test sets the node's clock, so late that no redirect is recent. So only the connection keeps the node. */
+    /**
+     * The test sets the node's clock, so late that no redirect is recent. So only the connection keeps the node. The
+     * node first reads this clock when its handover is over. INFO can't tell that: a Raft leader stops serving when it
+     * begins a transfer, and serves again if the successor is late.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"async", "raft"})
     void aClientThatHasNotAskedDuringTheHandoverIsStillRedirected(String mode) throws StartException {
         AtomicLong nowNs = new AtomicLong(System.nanoTime() + TimeUnit.HOURS.toNanos(1));
-        try (LocalCluster cluster = PlainNode.clusterWithRedirectTime(nowNs::get, 3, "commit-mode " + mode)) {
+        AtomicBoolean hasHandedOver = new AtomicBoolean();
+        LongSupplier clock = () -> {
+            long now = nowNs.get();
+            hasHandedOver.set(true);
+            return now;
+        };
+        try (LocalCluster cluster = PlainNode.clusterWithRedirectTime(clock, 3, "commit-mode " + mode)) {
             RondoServer leaver = cluster.primaryOf("key");
             try (WireClient client = WireClient.to(leaver.port())) {
                 assertEquals("OK", client.call("SET", "key", "value"));
                 CompletableFuture<Void> stopped = CompletableFuture.runAsync(leaver::close);
                 try {
-                    assertRedirectedAfterTheHandover(client, mode, nowNs);
+                    await().atMost(Duration.ofSeconds(60)).untilTrue(hasHandedOver);
+                    assertRedirectedForHalfASecond(client, nowNs);
                 } finally {
                     await().atMost(Duration.ofSeconds(60)).until(() -> {
                         nowNs.addAndGet(TimeUnit.SECONDS.toNanos(1));
@@ -103,20 +115,12 @@ class LastRepliesTest {
         return reply instanceof WireClient.Err error && error.text().startsWith("MOVED ");
     }
 
-    private static void assertRedirectedAfterTheHandover(WireClient client, String mode, AtomicLong nowNs) {
-        await().atMost(Duration.ofSeconds(60))
-                .pollInterval(Duration.ofMillis(10))
-                .until(() -> isNotNeeded(String.valueOf(client.call("INFO", "cluster")), mode));
+    private static void assertRedirectedForHalfASecond(WireClient client, AtomicLong nowNs) {
         for (int i = 0; i < 5; i++) {
             nowNs.addAndGet(TimeUnit.MILLISECONDS.toNanos(99));
             assertTrue(client.isSilentFor(100)); // gives a node that does not wait the time to close
-            assertTrue(isRedirect(client.call("GET", "key")));
+            Object reply = client.call("GET", "key");
+            assertTrue(isRedirect(reply), String.valueOf(reply));
         }
-    }
-
-    /** A member of a Raft group keeps its copies. */
-    private static boolean isNotNeeded(String info, String mode) {
-        return info.contains("cluster_slots_primary:0\r")
-                && (mode.equals("raft") || info.contains("cluster_slots_replica:0\r"));
     }
 }

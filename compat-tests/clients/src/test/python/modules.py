@@ -9,7 +9,7 @@ from json_calls import json_calls
 server_port, cluster_port, *protocols = map(int, sys.argv[1:])
 for resp in protocols:
     options = {"protocol": resp} if resp == 3 or redis.VERSION[0] >= 5 else {}
-    prefix = f"{{python{resp}}}"
+    prefix = f"{{python{redis.__version__}:{resp}}}"
     for kind, port in (redis.Redis, server_port), (redis.RedisCluster, cluster_port):
         client = kind("127.0.0.1", port, decode_responses=True, **options)
         json_calls(client, prefix, resp)

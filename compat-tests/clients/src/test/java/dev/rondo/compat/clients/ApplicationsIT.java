@@ -71,11 +71,16 @@ class ApplicationsIT {
     private static void acrossAFailover(String mode, Consumer<ServerProcess> end) {
         try (RondoGroup group = RondoGroup.start(3, "--commit-mode", mode)) {
             ServerProcess survivor = group.replicas().get(0);
-            run(ALL, survivor.port(), () -> {
-                assertTrue(survivor.ask("INFO", "keyspace").asText().contains("db1:keys=2,"), "Laravel's cache");
-                end.accept(group.primary());
-                group.primary(); // the workers reconnect during the election, and the producers after it
-            });
+            try {
+                run(ALL, survivor.port(), () -> {
+                    assertTrue(survivor.ask("INFO", "keyspace").asText().contains("db1:keys=2,"), "Laravel's cache");
+                    end.accept(group.primary());
+                    group.primary(); // the workers reconnect during the election, and the producers after it
+                });
+            } catch (AssertionError e) {
+                group.nodes().forEach(node -> e.addSuppressed(new AssertionError(node.tail())));
+                throw e;
+            }
         }
     }
 

@@ -65,8 +65,13 @@ enum Library {
         return php;
     }
 
+    /**
+     * Users run applications and nodes on different machines. Here, a dozen interpreters start at once, and would keep
+     * the primary from its cores until another node takes over. So the nodes come first.
+     */
     private static ChildProcessBuilder program(String url, String folder, String program, String... arguments) {
         ChildProcessBuilder builder = ClientScript.program(folder, program, arguments);
+        builder.command().addAll(0, List.of("nice", "-n", "10"));
         builder.environment().put("REDIS_URL", url);
         return builder;
     }

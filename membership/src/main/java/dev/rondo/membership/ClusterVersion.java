@@ -8,8 +8,8 @@ package dev.rondo.membership;
  */
 public record ClusterVersion(int number) implements Comparable<ClusterVersion> {
     /**
-     * The only version of this release. The lower numbers belong to development builds, whose nodes and data folders
-     * are refused.
+     * The only version of this release. The lower numbers belong to development builds. This release refuses their
+     * nodes and data folders.
      */
     public static final ClusterVersion CURRENT = new ClusterVersion(4);
 

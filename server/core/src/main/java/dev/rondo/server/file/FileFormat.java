@@ -84,7 +84,7 @@ public enum FileFormat {
         return read(VERSION, file);
     }
 
-    /** The same for a file whose version the caller has checked. */
+    /** The same, if the caller has checked the version of the file. */
     public byte[] read(int ofVersion, Path file) throws IOException {
         byte[] label = label(ofVersion);
         try (InputStream in = Files.newInputStream(file)) {

@@ -68,6 +68,13 @@ record ClusterJoin(
         state.catchUp();
     }
 
+    /** Must be called when the node serves clients. */
+    void markStarted() {
+        if (raft != null) {
+            raft.markStarted();
+        }
+    }
+
     /** Loads what a cluster node has on disk, before it tells the other nodes what it has. */
     private void loadSlots(Config config, Node node) throws StartException {
         Storage storage = node.storage();

@@ -110,6 +110,9 @@ final class StartSequence {
             }
             node.storage().isReady();
             listener.serve();
+            if (join != null) {
+                join.markStarted();
+            }
             if (console != null) {
                 console.open(config.get(Config.CONSOLE_PORT));
             }

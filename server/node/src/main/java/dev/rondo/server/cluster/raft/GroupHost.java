@@ -252,7 +252,8 @@ final class GroupHost implements AutoCloseable {
                 isLeaving || isStuck || isDiskFailing() ? 0 : data.loaded(),
                 identities.departures(),
                 led,
-                seen);
+                seen,
+                false);
     }
 
     private List<Long> otherNodes(List<MemberId> some) {
@@ -305,7 +306,7 @@ final class GroupHost implements AutoCloseable {
         for (int group = 0; group < groupCount; group++) {
             int number = group;
             if (stats.isLeader(group) && (served.of(group) == null || isDiskFailing())) {
-                decline(group, peerTable.ready(group, FRESH_NS));
+                decline(group, peerTable.loaded(group, FRESH_NS));
             }
             List<NodeId> others = groups.get(group);
             boolean isMember = others.isEmpty()
@@ -327,13 +328,14 @@ final class GroupHost implements AutoCloseable {
     /**
      * Passes on a group that this node leads, if its state is behind or its disk fails.
      *
-     * @param ready the members whose states are almost current
+     * @param loaded the members whose states are almost current. They may still start: a node starts until each
+     *     group is served
      */
-    private void decline(int group, List<MemberId> ready) {
-        if (ready.contains(identities.in(group))) {
+    private void decline(int group, List<MemberId> loaded) {
+        if (loaded.contains(identities.in(group))) {
             return;
         }
-        node.<@Nullable MemberId>execute(group, raft -> ready.stream()
+        node.<@Nullable MemberId>execute(group, raft -> loaded.stream()
                         .filter(each -> raft.members().voters().contains(each) && raft.hasCaughtUp(each))
                         .findFirst()
                         .orElse(null))

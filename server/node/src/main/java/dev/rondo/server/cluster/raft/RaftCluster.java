@@ -132,6 +132,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private final AtomicBoolean isAnnouncementDue = new AtomicBoolean();
     private volatile boolean isKnown; // whether every group has a leader
+    private volatile boolean isStarting = true;
     private volatile boolean isRetiring;
     /** The groups in which this node is silent because it is stuck, a bit for each. They elect other leaders. */
     private volatile long yieldedGroups;
@@ -394,6 +395,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
+    /** Tells the other nodes that this one serves clients. Only then do they hand leaderships over to it. */
+    public void markStarted() {
+        isStarting = false;
+        announceSoon();
+    }
+
     // ---- regular work, on the timer thread ----
 
     private void repeat(Runnable task) {
@@ -421,6 +428,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 ? NOTHING
                 : running.heartbeat(
                         founding.chosen(), peerTable.heardOf(SILENT_NS), peerTable.seen(plans.rememberNs()));
+        if (isStarting) {
+            own = own.whileStarting();
+        }
         peerTable.heard(service.self().id(), own);
         clock.tick();
         NodeStatus.Builder message = own.toMessage(clock.reading()).toBuilder();

@@ -211,6 +211,16 @@ class RaftClusterTest {
         });
     }
 
+    @Test
+    void aNodeCountsAsInSyncOnlyWhenItServesClients() throws IOException, InterruptedException {
+        serve();
+        await().until(() -> cluster.replicaSets().size() == SlotGroups.GROUPS);
+        assertTrue(cluster.replicaSets().stream().allMatch(set -> set.inSync().isEmpty()));
+        cluster.markStarted();
+        await().until(() ->
+                cluster.replicaSets().stream().allMatch(set -> set.inSync().contains(SELF.id())));
+    }
+
     // ---- how long clients wait for a leader ----
 
     private void awaitTheEndOfPatience() {

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param departures how often it has left each group. It is another member after each time
  * @param led the groups that it serves, and those of other leaders that it has heard of
  * @param seen when it last heard each node
+ * @param isStarting whether it does not serve clients yet
  */
 public record Heartbeat(
         String cluster,
@@ -31,7 +32,8 @@ public record Heartbeat(
         long loaded,
         List<Integer> departures,
         List<Led> led,
-        List<Seen> seen) {
+        List<Seen> seen,
+        boolean isStarting) {
     private static final int MAX_VOTERS = 100;
 
     /**
@@ -71,7 +73,12 @@ public record Heartbeat(
 
     /** The heartbeat of a node that has left no group and heard nobody. */
     public Heartbeat(String cluster, @Nullable MemberId member, List<MemberId> founders, long loaded, List<Led> led) {
-        this(cluster, member, founders, loaded, Collections.nCopies(SlotGroups.GROUPS, 0), led, List.of());
+        this(cluster, member, founders, loaded, Collections.nCopies(SlotGroups.GROUPS, 0), led, List.of(), false);
+    }
+
+    /** The same heartbeat, of a node that does not serve clients yet. */
+    public Heartbeat whileStarting() {
+        return new Heartbeat(cluster, member, founders, loaded, departures, led, seen, true);
     }
 
     /** Its identity in a group; null if it does not belong to a cluster yet. */
@@ -83,12 +90,17 @@ public record Heartbeat(
         return (loaded >>> group & 1) != 0;
     }
 
+    boolean isReady(int group) {
+        return hasLoaded(group) && !isStarting;
+    }
+
     /** The message has the reading of the clock too, which saves a packet. */
     public NodeStatus toMessage(ClockReading clock) {
         NodeStatus.Builder message = NodeStatus.newBuilder()
                 .setClock(clock)
                 .setCluster(cluster)
                 .setLoaded(loaded)
+                .setStarting(isStarting)
                 .addAllDepartures(departures);
         if (member != null) {
             message.setMember(encode(member));
@@ -140,7 +152,8 @@ public record Heartbeat(
                 led,
                 message.getSeenList().stream()
                         .map(each -> new Seen(each.getNode(), each.getAgeMs()))
-                        .toList());
+                        .toList(),
+                message.getStarting());
     }
 
     private static RaftMember encode(MemberId member) {

@@ -291,8 +291,13 @@ public final class PeerTable {
      * The members that have this group's state, almost up to the last commit, among those that were heard within the
      * last {@code maxAgeNs} nanoseconds.
      */
-    public synchronized List<MemberId> ready(int group, long maxAgeNs) {
+    public synchronized List<MemberId> loaded(int group, long maxAgeNs) {
         return members(group, maxAgeNs, last -> last.heartbeat.hasLoaded(group));
+    }
+
+    /** As {@link #loaded}, without nodes that still start. Clients that were sent to such a node would get no reply. */
+    public synchronized List<MemberId> ready(int group, long maxAgeNs) {
+        return members(group, maxAgeNs, last -> last.heartbeat.isReady(group));
     }
 
     /**
@@ -301,7 +306,7 @@ public final class PeerTable {
      */
     public synchronized List<MemberId> steady(int group, long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        return members(group, maxAgeNs, last -> last.heartbeat.hasLoaded(group) && nowNs - last.recoveredNs >= 0);
+        return members(group, maxAgeNs, last -> last.heartbeat.isReady(group) && nowNs - last.recoveredNs >= 0);
     }
 
     /** The node of a member; null if it was never heard. */

@@ -37,10 +37,10 @@ class HeartbeatTest {
         assertSurvives(new Heartbeat("", null, List.of(), 0, List.of()));
         assertSurvives(new Heartbeat("cluster", MEMBER, List.of(), 1, List.of(led(0, 0))));
         List<Integer> departures = IntStream.range(0, SlotGroups.GROUPS).boxed().toList();
-        Heartbeat returning = new Heartbeat("cluster", MEMBER, List.of(), 0, departures, List.of(), List.of());
+        Heartbeat returning = new Heartbeat("cluster", MEMBER, List.of(), 0, departures, List.of(), List.of(), true);
         assertSurvives(returning);
         List<Heartbeat.Seen> seen = List.of(new Heartbeat.Seen(-7, 0), new Heartbeat.Seen(Long.MAX_VALUE, 1L << 40));
-        assertSurvives(new Heartbeat("cluster", MEMBER, List.of(), 0, departures, List.of(led(3, 2)), seen));
+        assertSurvives(new Heartbeat("cluster", MEMBER, List.of(), 0, departures, List.of(led(3, 2)), seen, false));
         assertEquals(MEMBER.after(63), returning.member(63));
         assertSurvives(new Heartbeat(
                 "cluster",

@@ -68,7 +68,7 @@ class PeerTableTest {
         peerTable.heard(
                 ONE,
                 new Heartbeat(
-                        "cluster", member(ONE), List.of(), 0, heartbeat(ONE).departures(), List.of(), seen));
+                        "cluster", member(ONE), List.of(), 0, heartbeat(ONE).departures(), List.of(), seen, false));
         assertTrue(peerTable.wasHeardAfter(ONE, beganNs));
         assertFalse(peerTable.wasHeardAfter(ONE, nowNs));
         assertTrue(peerTable.wasHeardAfter(TWO, beganNs));
@@ -112,6 +112,17 @@ class PeerTableTest {
     }
 
     @Test
+    void aNodeThatStillStartsIsNotReadyToLead() {
+        Heartbeat loaded = new Heartbeat("cluster", member(ONE), List.of(), -1, List.of());
+        peerTable.heard(ONE, loaded.whileStarting());
+        assertEquals(List.of(member(ONE)), peerTable.loaded(5, MAX_AGE_NS));
+        assertEquals(List.of(), peerTable.ready(5, MAX_AGE_NS));
+        assertEquals(List.of(), peerTable.steady(5, MAX_AGE_NS));
+        peerTable.heard(ONE, loaded);
+        assertEquals(List.of(member(ONE)), peerTable.steady(5, MAX_AGE_NS));
+    }
+
+    @Test
     void onlyNodesWithTheStateOfAGroupAreReadyForIt() {
         peerTable.heard(ONE, new Heartbeat("cluster", member(ONE), List.of(), 1L << 63, List.of()));
         peerTable.heard(TWO, new Heartbeat("cluster", member(TWO), List.of(), 1L << 5, List.of()));
@@ -127,7 +138,8 @@ class PeerTableTest {
     void aNodeThatHasLeftAGroupIsAnotherMemberThere() {
         List<Integer> departures = new ArrayList<>(Collections.nCopies(SlotGroups.GROUPS, 0));
         departures.set(5, 2);
-        peerTable.heard(ONE, new Heartbeat("cluster", member(ONE), List.of(), -1, departures, List.of(), List.of()));
+        peerTable.heard(
+                ONE, new Heartbeat("cluster", member(ONE), List.of(), -1, departures, List.of(), List.of(), false));
         assertEquals(List.of(member(ONE)), peerTable.candidates(4, MAX_AGE_NS));
         assertEquals(List.of(member(ONE).after(2)), peerTable.candidates(5, MAX_AGE_NS));
         assertEquals(List.of(member(ONE).after(2)), peerTable.ready(5, MAX_AGE_NS));
@@ -193,7 +205,8 @@ class PeerTableTest {
         List<Integer> departures = Collections.nCopies(SlotGroups.GROUPS, 0);
         to.heard(
                 sender,
-                new Heartbeat("", member(sender), List.of(), 0, departures, List.of(), from.seen(2 * MAX_AGE_NS)));
+                new Heartbeat(
+                        "", member(sender), List.of(), 0, departures, List.of(), from.seen(2 * MAX_AGE_NS), false));
     }
 
     private static Set<Long> numbers(NodeId... nodes) {

@@ -81,6 +81,7 @@ final class GroupHost implements AutoCloseable {
 
     private final @Nullable LeaderTerm[] terms = new LeaderTerm[SlotGroups.GROUPS]; // at the last tick
     private final GroupStats stats = new GroupStats();
+    private final HandoverLimit handovers;
     private final LongSupplier nanoTime;
     private volatile boolean isLeaving;
     private final int[] notCounted = new int[SlotGroups.GROUPS];
@@ -97,6 +98,7 @@ final class GroupHost implements AutoCloseable {
             LongSupplier nanoTime) {
         this.identities = identities;
         this.nanoTime = nanoTime;
+        this.handovers = new HandoverLimit(nanoTime);
         this.lookedAtNs = nanoTime.getAsLong();
         this.cluster = cluster;
         this.store = store;
@@ -274,6 +276,7 @@ final class GroupHost implements AutoCloseable {
 
     void tick(PeerTable peerTable, PlanGossip plans) {
         data.tick(node, plans::awaitsVoter);
+        handovers.tick(group -> isLedElsewhere(group, peerTable));
 
         long nowNs = nanoTime.getAsLong();
         boolean isLookDue = nowNs - lookedAtNs > LOOK_NS;
@@ -421,8 +424,17 @@ final class GroupHost implements AutoCloseable {
             case ADD -> raft.addLearner(change.member());
             case PROMOTE -> raft.promote(change.member());
             case REMOVE -> raft.remove(change.member());
-            case HAND_OVER -> transfer(group, change.member());
+            case HAND_OVER -> {
+                if (handovers.tryBegin(group)) {
+                    transfer(group, change.member());
+                }
+            }
         }
+    }
+
+    private boolean isLedElsewhere(int group, PeerTable peerTable) {
+        NodeId leader = peerTable.leader(group);
+        return leader != null && PeerTable.number(leader) != store.self().node();
     }
 
     // ---- the end ----

@@ -6,14 +6,18 @@ job=
 
 # The script of the job: sh -c "$job_script" PID LINT_LOG COMMAND...
 # It ends its process group if the process PID is killed. Unless LINT_LOG is empty, lint runs beside the command, in
-# the time that the tests leave: they often wait. It leaves the file LINT_LOG.passed.
+# the time that the tests leave: they often wait. Without the JVM's optimizing compiler it needs less of that time. It
+# leaves the file LINT_LOG.passed.
 # shellcheck disable=SC2016
 job_script='
     (while kill -0 "$0"; do sleep 1; done; kill -TERM 0) >/dev/null 2>&1 &
     lint_log=$1
     shift
     [ -n "$lint_log" ] || exec "$@"
-    (nice -n 19 mvn -B -ntp ${RONDO_MVN_OPTS:-} -Plint test-compile && : >"$lint_log.passed") >"$lint_log" 2>&1 &
+    (
+        export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
+        nice -n 19 mvn -B -ntp ${RONDO_MVN_OPTS:-} -Plint test-compile && : >"$lint_log.passed"
+    ) >"$lint_log" 2>&1 &
     lint=$!
     "$@"
     status=$?

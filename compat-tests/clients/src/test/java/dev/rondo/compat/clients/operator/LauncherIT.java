@@ -1,5 +1,7 @@
 package dev.rondo.compat.clients.operator;
 
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -80,6 +82,34 @@ class LauncherIT {
 
         assertEquals(1, result.exitCode());
         assertTrue(result.output().startsWith("rondo: Java is missing. Install a JDK"), result.output());
+    }
+
+    @Test
+    void aSignalDuringTheFirstStartLeavesNoProcessAndNoFile() throws Exception {
+        Path launcher = Files.copy(RepositoryRoot.find().resolve("rondo"), folder.resolve("rondo"), COPY_ATTRIBUTES);
+        Files.createFile(folder.resolve("jvm.options"));
+        Files.createFile(folder.resolve("rondo-server.jar"));
+        Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
+        Files.writeString(
+                java,
+                """
+                #!/bin/sh
+                echo 'openjdk version "17.0.1"'
+                for flag; do case $flag in -XX:ArchiveClassesAtExit=*) : >"${flag#*=}"; exec sleep 100 ;; esac; done
+                """);
+        assertTrue(java.toFile().setExecutable(true));
+        ChildProcessBuilder builder = new ChildProcessBuilder(launcher.toString(), "server");
+        builder.environment().put("JAVA_HOME", folder.toString());
+        Process process = builder.start();
+        Path archive = folder.resolve("start-17.jsa." + process.pid());
+        await().until(() -> Files.exists(archive));
+        ProcessHandle recording = process.children().findFirst().orElseThrow();
+
+        process.destroy();
+
+        assertEquals(130, process.waitFor());
+        await().until(() -> recording.info().command().isEmpty()); // also if nobody reaps it
+        assertTrue(Files.notExists(archive));
     }
 
     @Test

@@ -114,10 +114,9 @@ find_test_class() {
     [ -n "$files" ] || fail "there is no test class $1. Name a class such as SlotTest, or a tier: all, soak or coverage."
 }
 
-# Sets $goals to what builds and runs one class, and prepares what it needs: choose_class CLASS[#METHOD]
+# Sets $goals to what builds and runs the class in $files, and prepares what it needs: choose_class CLASS[#METHOD]
 choose_class() {
     name=${1%%#*}
-    find_test_class "$name"
     find_references # tests without their tags prefer them too
     modules=$(echo "$files" | sed 's|/src/test/.*||' | sort -u | paste -s -d , -)
     pattern=$(echo "$1" | sed 's/#/*#/') # the method may be in a nested class
@@ -182,11 +181,12 @@ run_tests() {
     require_maven
     command -v setsid >/dev/null || fail "setsid is missing. The tests need Linux (Debian, Ubuntu: apt-get install util-linux)."
     began=$(date +%s)
-    mkdir -p "$root/target"
-    : >"$log"
     tier='' class='' lint_log='' excluded=none
     case ${1:-} in all | soak | coverage) tier=$1 && shift ;; esac
-    case ${1:--} in -*) ;; *) class=$1 && shift ;; esac
+    case ${1:--} in -*) ;; *) class=$(echo "$1" | sed -E 's/(Test|IT)\.([a-z])/\1#\2/') && shift ;; esac
+    [ -z "$class" ] || find_test_class "${class%%#*}"
+    mkdir -p "$root/target"
+    : >"$log"
     if [ -n "$class" ]; then choose_class "$class"; else choose_tier; fi
     repeat="./rondo test"
     [ "$tier" != soak ] || { goals="-Psoak $goals" && repeat="$repeat soak"; }

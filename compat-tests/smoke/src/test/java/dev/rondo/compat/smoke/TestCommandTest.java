@@ -184,7 +184,20 @@ class TestCommandTest {
     void anUnknownClassIsNamed() throws Exception {
         mavenPrints(CORE_PASSES, 0);
 
+        run(0, "SlotTest");
+        String log = Files.readString(clone.resolve("target/test.log"));
+
         assertContains(run(1, "SlotsTest"), "rondo: there is no test class SlotsTest.");
+        assertEquals(log, Files.readString(clone.resolve("target/test.log")));
+    }
+
+    @Test
+    void aMethodCanBeNamedAsInTheManual() throws Exception {
+        mavenPrints(CORE_PASSES, 0);
+
+        run(0, "SlotTest.aFact");
+
+        assertContains(Files.readString(clone.resolve("arguments")), "-Dtest=SlotTest*#aFact ");
     }
 
     @Test

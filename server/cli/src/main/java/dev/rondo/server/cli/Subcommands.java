@@ -47,6 +47,8 @@ final class Subcommands {
             result = line.parseArgs(args);
         } catch (CommandLine.ParameterException e) {
             System.err.println("rondo: " + e.getMessage());
+            System.err.println(
+                    "For help, run " + e.getCommandLine().getCommandSpec().qualifiedName() + " --help");
             return 1;
         }
         Integer helped = CommandLine.executeHelpRequest(result);

@@ -31,7 +31,8 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     private static final String UNJOINED = "unjoined";
 
     private static final String MOVE_THE_KEYS = "; with the older build, write the keys to a file (rondo export,"
-            + " or rondo recover --to-file), then start this one on an empty folder and run rondo import";
+            + " or rondo recover --to-file), then start this one on an empty folder and run rondo import;"
+            + " if a single server has used the folder last, it is enough to delete " + FILE_NAME;
 
     private final Path folder;
     private final ProtocolVersions supported;

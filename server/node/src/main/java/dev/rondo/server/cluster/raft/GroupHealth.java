@@ -87,7 +87,7 @@ final class GroupHealth {
                 .toList();
     }
 
-    /** The groups that a node leads. A voter is in sync if it has their entries, and has applied them. */
+    /** The groups that a node leads. A voter is in sync if it has applied their entries, and serves clients. */
     List<ReplicaSet> replicaSets(NodeId leader) {
         List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         List<ReplicaSet> sets = new ArrayList<>();

@@ -86,6 +86,9 @@ final class GroupHost implements AutoCloseable {
     private volatile boolean isLeaving;
     private final int[] notCounted = new int[SlotGroups.GROUPS];
     private long lookedAtNs;
+    /** Where a tick begins. It changes, so that groups whose handovers fail don't always use up the limit. */
+    private int firstGroup;
+
     private final long[] servedSinceNs = new long[SlotGroups.GROUPS];
 
     private GroupHost(
@@ -281,7 +284,9 @@ final class GroupHost implements AutoCloseable {
         long nowNs = nanoTime.getAsLong();
         boolean isLookDue = nowNs - lookedAtNs > LOOK_NS;
         GroupPlan plan = plans.plan();
-        for (int group = 0; group < groupCount; group++) {
+        firstGroup = (firstGroup + 1) % groupCount;
+        for (int i = 0; i < groupCount; i++) {
+            int group = (firstGroup + i) % groupCount;
             LeaderTerm term = served.of(group);
             if (term != terms[group]) {
                 terms[group] = term;
@@ -331,8 +336,8 @@ final class GroupHost implements AutoCloseable {
     /**
      * Passes on a group that this node leads, if its state is behind or its disk fails.
      *
-     * @param loaded the members whose states are almost current. They may still start: a node starts until each
-     *     group is served
+     * @param loaded the members whose states are almost current. They may still be starting, because a start ends
+     *     only when every group is served
      */
     private void decline(int group, List<MemberId> loaded) {
         if (loaded.contains(identities.in(group))) {
@@ -461,9 +466,8 @@ final class GroupHost implements AutoCloseable {
 
     /** Asks another voter to lead a group. Does nothing if one is already asked. */
     private void passOn(int group, PeerTable peerTable) {
-        List<MemberId> successors = peerTable.ready(group, FRESH_NS).stream()
-                .filter(each -> !isSelf(group, each) && isVoter(group, each))
-                .toList();
+        List<MemberId> ready = otherVoters(group, peerTable.ready(group, FRESH_NS));
+        List<MemberId> successors = ready.isEmpty() ? otherVoters(group, peerTable.loaded(group, FRESH_NS)) : ready;
         node.<@Nullable MemberId>execute(group, raft -> successors.stream()
                         .filter(raft::hasCaughtUp)
                         .skip(group % Math.max(1, successors.size()))
@@ -474,6 +478,12 @@ final class GroupHost implements AutoCloseable {
                         node.transfer(group, successor);
                     }
                 });
+    }
+
+    private List<MemberId> otherVoters(int group, List<MemberId> some) {
+        return some.stream()
+                .filter(each -> !isSelf(group, each) && isVoter(group, each))
+                .toList();
     }
 
     private boolean isVoter(int group, MemberId member) {

@@ -29,10 +29,10 @@ final class HandoverLimit {
     }
 
     /** Ends the handovers that are done or have failed. Must be called regularly. */
-    synchronized void tick(IntPredicate isServedElsewhere) {
+    synchronized void tick(IntPredicate isLedElsewhere) {
         long nowNs = nanoTime.getAsLong();
         beganAtNs
                 .entrySet()
-                .removeIf(each -> nowNs - each.getValue() >= TIMEOUT_NS || isServedElsewhere.test(each.getKey()));
+                .removeIf(each -> nowNs - each.getValue() >= TIMEOUT_NS || isLedElsewhere.test(each.getKey()));
     }
 }

@@ -395,7 +395,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    /** Tells the other nodes that this one serves clients. Only then do they hand leaderships over to it. */
+    /** Tells the other nodes that this one serves clients. Before that, they don't balance leaders onto it. */
     public void markStarted() {
         isStarting = false;
         announceSoon();

@@ -295,7 +295,7 @@ public final class PeerTable {
         return members(group, maxAgeNs, last -> last.heartbeat.hasLoaded(group));
     }
 
-    /** As {@link #loaded}, without nodes that still start. Clients that were sent to such a node would get no reply. */
+    /** As {@link #loaded}, without nodes that are still starting. Such a node does not answer clients yet. */
     public synchronized List<MemberId> ready(int group, long maxAgeNs) {
         return members(group, maxAgeNs, last -> last.heartbeat.isReady(group));
     }

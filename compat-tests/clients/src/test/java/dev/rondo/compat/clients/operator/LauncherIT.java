@@ -107,9 +107,9 @@ class LauncherIT {
 
         process.destroy();
 
-        assertEquals(130, process.waitFor());
+        assertEquals(143, process.waitFor());
         await().until(() -> recording.info().command().isEmpty()); // also if nobody reaps it
-        assertTrue(Files.notExists(archive));
+        assertTrue(Files.notExists(archive) && Files.notExists(Path.of(archive + ".tmp")));
     }
 
     @Test

@@ -39,7 +39,9 @@ final class ReplicationTracker {
         List<FollowerStatus> followers = group.followers();
         List<Replication.Copy> copies = new ArrayList<>(followers.size());
         for (FollowerStatus each : followers) {
-            copies.add(new Replication.Copy(recordAt(each.receivedIndex()), recordAt(each.syncedIndex())));
+            if (each.isVoter()) { // a learner can't be elected, so its copy does not protect a record
+                copies.add(new Replication.Copy(recordAt(each.receivedIndex()), recordAt(each.syncedIndex())));
+            }
         }
         receivedByMajority = Math.max(receivedByMajority, recordAt(group.receivedIndex()));
         return new Replication(

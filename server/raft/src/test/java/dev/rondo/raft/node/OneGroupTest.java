@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.raft.core.Acknowledgement;
+import dev.rondo.raft.core.MemberId;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,21 @@ class OneGroupTest {
         cluster.runUntil("all syncs", () -> term.isSyncedLocally(3) && term.followersThatSynced(3) == 2);
         assertEquals(0, term.followersThatReceived(4));
         term.followers().forEach(each -> assertEquals(term.lastIndex(), each.syncedIndex()));
+    }
+
+    @Test
+    void aLearnerDoesNotCountAsACopy() {
+        start(Acknowledgement.AT_ONCE, 2);
+        MemberId learner = cluster.add(3).identity(0);
+        cluster.await(leader.raft().execute(0, group -> group.addLearner(learner)));
+        write(1);
+        assertAllHave(1);
+        cluster.runFor(200);
+        assertEquals(1, term.followersThatReceived(1));
+        assertEquals(1, term.followersThatSynced(1));
+
+        cluster.await(leader.raft().execute(0, group -> group.promote(learner)));
+        cluster.runUntil("the second copy counts", () -> term.followersThatSynced(1) == 2);
     }
 
     @Test

@@ -124,7 +124,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         return term == null
                 ? 0
                 : (int) term.followers().stream()
-                        .filter(each -> each.silentTicks() < MAX_SILENT_TICKS)
+                        .filter(each -> each.isVoter() && each.silentTicks() < MAX_SILENT_TICKS)
                         .count();
     }
 

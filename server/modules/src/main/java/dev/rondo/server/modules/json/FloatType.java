@@ -49,10 +49,13 @@ enum FloatType {
         return (encoded >>> bits - 1 & 1) == 0 ? size : -size;
     }
 
-    /** What Redis shows for a number in this format: the shortest decimal that has the same encoding. */
+    /**
+     * What Redis shows for a number in this format: the shortest decimal that has the same encoding. But in the formats
+     * of 16 bits, it shows a whole number as it is.
+     */
     Double shown(double number) throws MalformedJsonException {
         double rounded = requireInRange(round(number));
-        if (this == F64 || rounded == 0) {
+        if (this == F64 || rounded == 0 || this != F32 && rounded == Math.rint(rounded)) {
             return rounded;
         }
         BigDecimal decimal = new BigDecimal(NumberOutput.toString((float) rounded, true));

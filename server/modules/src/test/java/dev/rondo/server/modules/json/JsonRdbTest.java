@@ -73,6 +73,7 @@ class JsonRdbTest {
         assertEquals("[1.5,65504.0,100000.0,-4.1]", cbor("84 f93e00 f97bff fa47c35000 fbc010666666666666"));
         assertEquals("[[255],[-1],[258],[-2]]", cbor("84 d840 41ff d848 41ff d845 420201 d84e 44feffffff"));
         assertEquals("[[0.1],[0.3],[-2.0]]", cbor("83 d854 42662e d855 449a99993e da00010000 4200c0"));
+        assertEquals("[[8192.0,65504.0],[1024.0]]", cbor("82 d854 440070ff7b da00010000 428044"));
         assertEquals("[[1.0],[-1]]", cbor("82 d856 48000000000000f03f d84f 48ffffffffffffffff"));
     }
 

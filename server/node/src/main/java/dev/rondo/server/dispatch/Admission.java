@@ -162,14 +162,18 @@ final class Admission {
                 || memory.snapshotBudget().holdsWrites() && awaitsSnapshot(client, spec, arguments);
     }
 
-    private boolean mayWrite(Client client, CommandSpec spec) {
+    private boolean mayWrite(Client client, CommandSpec spec, byte[][] arguments) {
+        if (execution.isExec(spec)) {
+            return client.transaction().queue().stream()
+                    .anyMatch(queued -> mayWrite(client, queued.spec(), queued.arguments()));
+        }
         return spec.is(Flag.WRITE)
                 || spec.is(Flag.MAY_REPLICATE)
-                || execution.isExec(spec) && client.transaction().writes();
+                        && !node.scripts().declaresNoWrites(new ScriptRequest(client, spec, arguments, spec.runsOn()));
     }
 
     private boolean awaitsSnapshot(Client client, CommandSpec spec, byte[][] arguments) {
-        if (!mayWrite(client, spec)) {
+        if (!mayWrite(client, spec, arguments)) {
             return false;
         }
         Connection connection = client.connection();
@@ -185,7 +189,7 @@ final class Admission {
             client.blocked(null);
             client.connection().retry(arguments);
         };
-        boolean held = node.pauseGate().hold(mayWrite(client, spec), again);
+        boolean held = node.pauseGate().hold(mayWrite(client, spec, arguments), again);
         if (held) {
             client.connection().suspend(() -> node.pauseGate().forget(again));
         } else {

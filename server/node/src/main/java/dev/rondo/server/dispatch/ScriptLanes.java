@@ -345,15 +345,25 @@ public final class ScriptLanes {
 
     /** Whether the script of a request declares that it may write. A script without flags declares nothing. */
     boolean mayWrite(ScriptRequest request) {
-        if (request.spec().is(Flag.READONLY) || request.arguments().length < 2) {
-            return false;
+        Set<ScriptFlag> flags = request.spec().is(Flag.READONLY) ? null : flagsOf(request);
+        return flags != null && !flags.contains(ScriptFlag.NO_WRITES);
+    }
+
+    /** Whether a request runs a script or function with the flag no-writes. */
+    boolean declaresNoWrites(ScriptRequest request) {
+        Set<ScriptFlag> flags = flagsOf(request);
+        return flags != null && flags.contains(ScriptFlag.NO_WRITES);
+    }
+
+    private @Nullable Set<ScriptFlag> flagsOf(ScriptRequest request) {
+        if (request.arguments().length < 2) {
+            return null;
         }
         if (request.spec().scriptArgument() == ScriptArgument.FUNCTION) {
             LibraryFunction function = libraries.find(Ascii.string(request.arguments()[1]));
-            return function != null && !function.flags().contains(ScriptFlag.NO_WRITES);
+            return function == null ? null : function.flags();
         }
-        Set<ScriptFlag> flags = request.flags(cache);
-        return flags != null && !flags.contains(ScriptFlag.NO_WRITES);
+        return request.flags(cache);
     }
 
     /**

@@ -215,6 +215,30 @@ class ClientCommandsTest {
     }
 
     @Test
+    void pauseOfWritesLetsScriptsThroughThatDeclareNoWrites() {
+        String script = "#!lua flags=no-writes\nreturn 1";
+        String digest = (String) client.call("SCRIPT", "LOAD", script);
+        client.call(
+                "FUNCTION",
+                "LOAD",
+                "#!lua name=l\nredis.register_function{function_name='f', flags={'no-writes'},"
+                        + " callback=function() return 1 end}");
+        client.call("CLIENT", "PAUSE", "60000", "WRITE");
+
+        assertEquals(1L, other.call("EVAL", script, "0"));
+        assertEquals(1L, other.call("EVALSHA", digest, "0"));
+        assertEquals(1L, other.call("FCALL", "f", "0"));
+        other.call("MULTI");
+        other.call("FCALL", "f", "0");
+        assertEquals(List.of(1L), other.call("EXEC"));
+
+        other.send("EVAL", "return 2", "0");
+        assertTrue(other.isSilentFor(100), "a script without flags may write");
+        client.call("CLIENT", "UNPAUSE");
+        assertEquals(2L, other.read());
+    }
+
+    @Test
     void aTransactionThatWritesIsHeldBackWhereItWouldWrite() {
         other.call("MULTI");
         other.call("SET", "held", "1");

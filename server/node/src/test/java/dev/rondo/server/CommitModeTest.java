@@ -165,6 +165,26 @@ class CommitModeTest {
     }
 
     @Test
+    void aFlushNeedsItsReplicasLikeAnyWrite() {
+        String refusal = "NOREPLICAS Not enough good replicas to write.";
+        WireClient client = node.connect();
+        client.call("CONFIG", "SET", "commit-without-replicas", "continue");
+        client.call("SET", "a", "1");
+        client.call("CONFIG", "SET", "min-replicas-to-write", "1");
+
+        expectError(refusal, client.call("FLUSHALL"));
+        expectError(refusal, client.call("FLUSHDB"));
+        expectError(refusal, client.call("CLUSTER", "FLUSHSLOT", "15495"));
+        expectError("ERR Invalid or out of range slot", client.call("CLUSTER", "FLUSHSLOT", "16384"));
+        client.call("MULTI");
+        client.call("FLUSHALL");
+        expectError("EXECABORT Transaction discarded because of: " + refusal, client.call("EXEC"));
+        expectError(refusal, client.call("EVAL", "return redis.pcall('FLUSHALL')", "0"));
+
+        assertEquals("1", client.call("GET", "a"));
+    }
+
+    @Test
     void aClientThatPipelinesForEverIsReadNoFurther() {
         WireClient client = node.connect();
         client.call("CONFIG", "SET", "commit-timeout", "3600000");

@@ -1,6 +1,8 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -91,6 +93,7 @@ public final class CommandSpec {
     private Function<byte[][], byte @Nullable []> keyPattern = arguments -> null;
     private @Nullable BlockTimeout blockTimeout;
     private @Nullable Body aofReplay;
+    private int slotArgument; // 0 if there is none
     private @Nullable RedisModule module;
     private int id = -1;
     private @Nullable SlotUse slotUse;
@@ -274,6 +277,12 @@ public final class CommandSpec {
     public CommandSpec wholeKeyspace() {
         wholeKeyspace = true;
         return this;
+    }
+
+    /** Like {@link #wholeKeyspace}, for a command that covers one slot. The argument at this index names it. */
+    public CommandSpec wholeSlot(int argumentIndex) {
+        slotArgument = argumentIndex;
+        return wholeKeyspace();
     }
 
     /**
@@ -529,6 +538,25 @@ public final class CommandSpec {
     /** Whether the command uses keys that it does not name, in any slot. */
     public boolean isWholeKeyspace() {
         return wholeKeyspace;
+    }
+
+    /** Whether the command changes whole slots without naming their keys, as FLUSHALL and SWAPDB do. */
+    public boolean writesWholeKeyspace() {
+        return isWholeKeyspace() && is(Flag.WRITE);
+    }
+
+    /** The slots that a request changes as a whole; none for most commands. */
+    public List<Slot> wholeSlotsWritten(Keyspace keyspace, byte[][] arguments) {
+        if (!writesWholeKeyspace()) {
+            return List.of();
+        }
+        if (slotArgument == 0) {
+            return keyspace.slots();
+        }
+        Long index = Arguments.longOrNull(arguments[slotArgument]);
+        return index == null || index < 0 || index >= KeySlot.SLOTS
+                ? List.of()
+                : List.of(keyspace.slot(index.intValue()));
     }
 
     public boolean hasOtherDatabase() {

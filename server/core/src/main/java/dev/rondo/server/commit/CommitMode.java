@@ -1,6 +1,7 @@
 package dev.rondo.server.commit;
 
 import dev.rondo.server.keyspace.Slot;
+import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +82,24 @@ public interface CommitMode {
     default boolean mayWrite(Slot slot) {
         int least = rules().minReplicas();
         return least == 0 || replicas(slot) >= least;
+    }
+
+    /**
+     * Whether a command such as FLUSHALL may change some slots: each one that this node serves has the minimum number
+     * of replicas. Unlike {@link #mayWrite}, it does not ask for room, because a flush makes room. The caller must hold
+     * the locks of all slots, or of none.
+     */
+    default boolean mayFlush(List<Slot> slots) {
+        int least = rules().minReplicas();
+        return least == 0
+                || slots.stream().allMatch(slot -> {
+                    slot.lock();
+                    try {
+                        return !slot.isPrimary() || replicas(slot) >= least;
+                    } finally {
+                        slot.unlock();
+                    }
+                });
     }
 
     /** Whether a request must not begin to write to the slot, because its log is full. Counts the request if so. */

@@ -289,6 +289,11 @@ final class Admission {
 
     // ---- single gates ----
 
+    /** Refuses a request that changes whole slots, if one of them lacks replicas. */
+    Verdict admitFlush(Client client, CommandSpec spec, List<Slot> slots, ReplyWriter reply) {
+        return commitMode.mayFlush(slots) ? Verdict.RUNS : reject(client, spec, reply, Errors.NOT_ENOUGH_REPLICAS);
+    }
+
     /** Refuses a command that may need more memory ({@code grows}) if memory is exhausted. */
     Verdict admitGrowth(Client client, CommandSpec spec, boolean grows, ReplyWriter reply) {
         return outOfMemory && grows ? reject(client, spec, reply, Errors.OUT_OF_MEMORY) : Verdict.RUNS;

@@ -597,10 +597,12 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             client.keyspacePass(new KeyspacePass());
         }
         boolean needsLease = spec.is(Flag.WRITE) || spec.isWholeKeyspace() && client.headers() != null;
+        List<Slot> flushed = spec.wholeSlotsWritten(call.keyspace(), arguments);
         int start = reply.size();
         while (true) {
             if (admission.admitUnslotted(client, needsLease, arguments) != Verdict.RUNS
-                    || spec.isWholeKeyspace() && admission.awaitsSlot(client, arguments)) {
+                    || spec.isWholeKeyspace() && admission.awaitsSlot(client, arguments)
+                    || admission.admitFlush(client, spec, flushed, reply) != Verdict.RUNS) {
                 return;
             }
             try {

@@ -340,15 +340,13 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                     ? ONE_NODE
                     : "-" + spec.routing().error();
         }
-        if (spec.isWholeKeyspace()
-                && spec.is(Flag.WRITE)
+        if (spec.writesWholeKeyspace()
                 && request.client().transaction().isWatching()
                 && request.client().isInTransaction()
                 && !runner.allowsStrayWrites()) {
             return STRAY_WRITE;
         }
-        if (spec.isWholeKeyspace()
-                && spec.is(Flag.WRITE)
+        if (spec.writesWholeKeyspace()
                 && home != null
                 && request.client().fence().isUp()) {
             return NOT_HERE; // the gates have checked only the slot that the request names
@@ -366,6 +364,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         String unable = spec.is(Flag.WRITE) ? runner.refusalOfStorage() : null;
         if (unable != null) {
             return "-" + unable;
+        }
+        if (!runner.mayFlush(spec, command)) {
+            return "-" + Errors.NOT_ENOUGH_REPLICAS;
         }
         if (spec.is(Flag.DENYOOM) && (!mayGrow || runner.memory().lacksHeap())) {
             return "-" + Errors.OUT_OF_MEMORY;

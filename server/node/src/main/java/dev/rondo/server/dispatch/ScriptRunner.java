@@ -604,6 +604,11 @@ public final class ScriptRunner {
         return node.commitMode().mayWrite(slot);
     }
 
+    /** Whether enough replicas follow the slots that a command changes as a whole. No slot may be locked. */
+    boolean mayFlush(CommandSpec spec, byte[][] command) {
+        return node.commitMode().mayFlush(spec.wholeSlotsWritten(databases.get(0), command));
+    }
+
     /** Whether a script may write after it has used a slot that its request does not name. */
     boolean allowsStrayWrites() {
         return node.commitMode().allowsStrayWrites();

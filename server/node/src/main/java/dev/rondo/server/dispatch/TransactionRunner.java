@@ -183,9 +183,7 @@ final class TransactionRunner {
         Set<Integer> slots = new HashSet<>(transaction.slots());
         transaction.watchedSlots().forEach(slot -> slots.add(slot.index()));
         return slots.size() > 1
-                || transaction.queue().stream()
-                        .map(Transaction.Queued::spec)
-                        .anyMatch(spec -> spec.isWholeKeyspace() && spec.is(Flag.WRITE));
+                || transaction.queue().stream().anyMatch(queued -> queued.spec().writesWholeKeyspace());
     }
 
     /** Whether a watched key has changed, or may have changed on another node that serves its slot now. */
@@ -271,23 +269,35 @@ final class TransactionRunner {
         } else if (locks.count() > 0) {
             call.locked(locks.only(), locks.first());
         }
-        return transaction.isWholeKeyspace() ? admitAll(client, arguments) : verdict;
+        return transaction.isWholeKeyspace() ? admitAll(client, exec, arguments) : verdict;
     }
 
     /** Checks whether commands on the whole keyspace may run now. Every slot is locked. */
-    private Verdict admitAll(Client client, byte[][] arguments) {
+    private Verdict admitAll(Client client, CommandSpec exec, byte[][] arguments) {
         Verdict verdict = admission.admitUnslotted(client, true, arguments);
         if (verdict != Verdict.RUNS) {
             return verdict;
         }
         Slot parked = parkedSlot();
         boolean waits = parked != null && admission.park(client, parked, arguments);
-        return waits || admission.awaitsSlot(client, arguments) ? Verdict.SUSPENDED : verdict;
+        if (waits || admission.awaitsSlot(client, arguments)) {
+            return Verdict.SUSPENDED;
+        }
+        for (Transaction.Queued queued : client.transaction().queue()) {
+            List<Slot> flushed = queued.spec().wholeSlotsWritten(call.keyspace(), queued.arguments());
+            if (admission.admitFlush(client, exec, flushed, call.reply()) != Verdict.RUNS) {
+                return Verdict.ANSWERED;
+            }
+        }
+        return Verdict.RUNS;
     }
 
-    /** Adds the slots to lock. Returns the number of slots with keys of commands. */
+    /**
+     * Adds the slots to lock. Returns the number of slots with keys of commands. A SELECT fails if the user has lost
+     * the right for it. So a command may run in any database that was selected before it.
+     */
     private int addSlots(Transaction transaction) {
-        Keyspace keyspace = call.keyspace();
+        List<Keyspace> possible = new ArrayList<>(List.of(call.keyspace()));
         for (Transaction.Queued queued : transaction.queue()) {
             byte[][] keys = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
             if (keys != null) {

@@ -65,7 +65,7 @@ public final class ClusterCommands {
                         .subcommands(subcommand("cluster", "flushslot", -3)
                                 .flags(Flag.WRITE, Flag.ADMIN, Flag.NO_ASYNC_LOADING, Flag.ALL_DATABASES)
                                 .acl(Category.KEYSPACE)
-                                .wholeKeyspace()
+                                .wholeSlot(2)
                                 .routing(Routing.CLUSTER_ONLY)
                                 .runs(this::flushSlot))
                         .container(),

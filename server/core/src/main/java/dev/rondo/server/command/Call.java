@@ -126,6 +126,7 @@ public final class Call extends Invocation {
         scriptEffectBytes = 0;
         changes.clear();
         unreclaimed.clear();
+        maintenance.begin();
     }
 
     /** Starts the replay of effects that a primary produced. Nothing expires by the clock of this node. */
@@ -464,12 +465,19 @@ public final class Call extends Invocation {
 
     /** The slot of {@code key}. It must be locked. */
     public Slot slotOf(byte[] key) {
+        assert isSlotOfKeyspace();
         return slot != null ? slot : keyspace().slotOf(key);
     }
 
     /** The slot of an entry. It must be locked. */
     public Slot slotOf(Entry entry) {
+        assert isSlotOfKeyspace();
         return slot != null ? slot : keyspace().slotOf(entry.name());
+    }
+
+    /** If this is false, a command changes one database, and its effect names another one. */
+    private boolean isSlotOfKeyspace() {
+        return slot == null || slot.database() == keyspace().database();
     }
 
     // ---- keys ----
@@ -548,7 +556,7 @@ public final class Call extends Invocation {
             return null;
         }
         if (entry.earliestPartExpiryMs() < expiryTimeMs() && mayMaintain(home)) {
-            return maintenance.removeParts(home, entry) ? entry : null;
+            return maintenance.removePartsOnce(home, entry) ? entry : null;
         }
         return entry;
     }

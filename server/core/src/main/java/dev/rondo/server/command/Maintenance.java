@@ -2,9 +2,12 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Changes that a primary makes without a write of a client. It removes expired keys and hash fields when a {@link Call}
@@ -18,10 +21,21 @@ import java.util.List;
 public final class Maintenance {
     private static final byte[] DEL = Ascii.bytes("DEL");
 
+    private record Place(Slot slot, Key key) {}
+
     private final Call call;
+    /** The keys from which this call has removed some expired parts, but not all. */
+    private Set<Place> partlyExpired = new HashSet<>();
 
     Maintenance(Call call) {
         this.call = call;
+    }
+
+    /** Called when the next request, transaction or script begins. */
+    void begin() {
+        if (!partlyExpired.isEmpty()) {
+            partlyExpired = new HashSet<>(); // a set never shrinks
+        }
     }
 
     /**
@@ -71,8 +85,26 @@ public final class Maintenance {
         }
     }
 
-    /** Removes expired parts of a value. Returns whether the key still exists. This node must be the primary. */
-    boolean removeParts(Slot home, Entry entry) {
+    /**
+     * Removes expired parts of a value, but only once in a call. A command can look its key up several times, and the
+     * key must not vanish in between: replicas would get that removal before the command. This node must be the
+     * primary.
+     *
+     * @return whether the key still exists
+     */
+    boolean removePartsOnce(Slot home, Entry entry) {
+        Place place = new Place(home, new Key(entry.key()));
+        if (partlyExpired.contains(place)) {
+            return true;
+        }
+        boolean exists = removeParts(home, entry);
+        if (exists && entry.earliestPartExpiryMs() < call.expiryTimeMs()) {
+            partlyExpired.add(place);
+        }
+        return exists;
+    }
+
+    private boolean removeParts(Slot home, Entry entry) {
         call.changing(home);
         home.changing(entry);
         ((TypeDefinition<?>) entry.type()).removeExpiredParts(call, home, entry);

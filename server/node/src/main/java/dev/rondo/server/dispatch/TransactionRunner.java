@@ -17,6 +17,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -301,10 +302,12 @@ final class TransactionRunner {
         for (Transaction.Queued queued : transaction.queue()) {
             byte[][] keys = queued.spec().hasKeys() ? queued.spec().keys(queued.arguments()) : null;
             if (keys != null) {
-                addSlots(locks, keyspace, keys, queued.spec(), queued.arguments());
+                possible.forEach(keyspace -> addSlots(locks, keyspace, keys, queued.spec(), queued.arguments()));
             } else if (queued.spec().is(Flag.SELECTS_DATABASE)) {
                 Keyspace selected = database(queued.arguments()[1]);
-                keyspace = selected != null ? selected : keyspace;
+                if (selected != null && !possible.contains(selected)) {
+                    possible.add(selected);
+                }
             }
             for (int argument : queued.spec().databaseArguments()) {
                 database(queued.arguments()[argument]); // creates the database, so that its slots are locked too

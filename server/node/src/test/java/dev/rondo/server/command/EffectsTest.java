@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +21,7 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What commands say they did, and that doing it elsewhere and later gives the same keys. */
 class EffectsTest {
@@ -347,6 +349,30 @@ class EffectsTest {
         assertEquals(":1\r\n", run("HINCRBY", "{t}e", fields[1998], "1"));
         assertEquals(":0\r\n", run("HDEL", "{t}e", last));
         assertEquals(":2\r\n", run("HLEN", "{t}e"));
+        assertSameKeys();
+    }
+
+    /** These commands look their key up more than once. */
+    @ParameterizedTest
+    @ValueSource(strings = {"RENAME {t}e {t}f", "RENAMENX {t}e {t}f", "COPY {t}e {t}f", "EXISTS {t}e {t}e"})
+    void aHashWithManyExpiredFieldsDoesNotVanishDuringACommand(String command) {
+        runAll("HSETEX {t}e PX 1 FIELDS 300"
+                + IntStream.range(0, 300).mapToObj(i -> " f" + i + " v").collect(joining()));
+        nodes.nowMs += 3;
+        effects.clear();
+        runAll(command);
+        assertEquals(
+                1, effects.stream().filter(effect -> effect.startsWith("HDEL")).count());
+        assertSameKeys();
+    }
+
+    @Test
+    void aCounterOfAStreamThatHasOverflowedReplays() {
+        runAll("XADD {t}q 1-1 f v; XSETID {t}q 1-1 ENTRIESADDED 9223372036854775807; XGROUP CREATE {t}q g $");
+        runAll("XADD {t}q 2-1 f v");
+        effects.clear();
+        runAll("XREADGROUP GROUP g c NOACK STREAMS {t}q >");
+        assertTrue(effects.contains("XGROUP SETID {t}q g 2-1 ENTRIESREAD -9223372036854775808"), effects::toString);
         assertSameKeys();
     }
 

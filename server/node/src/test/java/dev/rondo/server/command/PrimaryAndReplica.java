@@ -1,6 +1,7 @@
 package dev.rondo.server.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.commit.CommitPath;
@@ -85,7 +86,10 @@ public final class PrimaryAndReplica {
     private static CommitPath late(EffectApplier applier) {
         return (batch, atMs) -> {
             for (int i = 0; i < batch.size(); i++) {
-                applier.apply(batch.slot(), batch.version(i), atMs + 3_600_000, batch.command(i));
+                byte[][] effect = batch.command(i);
+                assertTrue(
+                        applier.apply(batch.slot(), batch.version(i), atMs + 3_600_000, effect),
+                        () -> "the replica refuses " + Ascii.string(effect[0]));
             }
         };
     }

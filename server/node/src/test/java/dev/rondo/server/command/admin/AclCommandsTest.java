@@ -11,9 +11,12 @@ import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users and what they may do, as seen on the wire. */
 class AclCommandsTest {
@@ -402,6 +405,28 @@ class AclCommandsTest {
         assertTrue(((String) fields.get("client-info")).startsWith("id="));
         assertInstanceOf(Long.class, fields.get("entry-id"));
         assertTrue((Long) fields.get("timestamp-last-updated") >= (Long) fields.get("timestamp-created"));
+    }
+
+    /** As in Valkey, the commands behind a refused SELECT run in the database that is still selected. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aTransactionDoesNotUseADatabaseThatItsUserHasLost(boolean withScript) {
+        admin.call("SELECT", "1");
+        admin.call("SET", "k", "secret");
+        logIn("~*", "+@all", "db=0,1");
+        alice.call("SET", "k", "text");
+        alice.sendTogether("MULTI", "SELECT 1", "GET k", "APPEND k s");
+        IntStream.range(0, 4).forEach(i -> alice.read());
+        if (withScript) {
+            alice.call("EVAL", "return 1", "0");
+        }
+        admin.call("ACL", "SETUSER", "alice", "db=0");
+
+        List<?> replies = assertInstanceOf(List.class, alice.call("EXEC"));
+
+        assertInstanceOf(Err.class, replies.get(0));
+        assertEquals(List.of("text", 5L), replies.subList(1, 3));
+        assertEquals("secret", admin.call("GET", "k"));
     }
 
     @Test

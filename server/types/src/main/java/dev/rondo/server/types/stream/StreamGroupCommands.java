@@ -121,7 +121,7 @@ final class StreamGroupCommands {
                 } else if (i + 1 < call.count() && Arguments.is(call.argument(i), "entriesread")) {
                     entriesRead = call.longArgument(++i);
                     entriesReadAt = i;
-                    if (entriesRead < StreamGroup.UNKNOWN) {
+                    if (entriesRead < StreamGroup.UNKNOWN && !call.mustObey()) { // the counter can overflow
                         throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
                     }
                 } else {

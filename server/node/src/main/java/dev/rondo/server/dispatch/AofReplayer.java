@@ -1,24 +1,17 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.command.Arguments;
-import dev.rondo.server.command.Call;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.snapshot.LoadException;
-import dev.rondo.server.pubsub.Broker;
-import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.scripting.FunctionLibraries.Restoring;
 import dev.rondo.server.scripting.ScriptException;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +28,7 @@ public final class AofReplayer implements Storage.Replay {
     private final CommandTable commands;
     private final Databases databases;
     private final ScriptLanes scripts;
-    private final Call call;
-    private final ReplyWriter reply = new ReplyWriter(1024);
+    private final EffectRunner runner;
     private final SlotLocks locks = new SlotLocks();
     private long failed;
 
@@ -49,12 +41,7 @@ public final class AofReplayer implements Storage.Replay {
         this.commands = node.commands();
         this.databases = databases;
         this.scripts = node.scripts();
-        this.call = new Call(
-                databases,
-                (effects, nowMs) -> {},
-                node.commandStats().newShard(),
-                new SplittableRandom(),
-                new KeyspaceEvents(new Broker(Relay.NONE)));
+        this.runner = new EffectRunner(databases, node.commandStats().newShard());
     }
 
     @Override
@@ -81,17 +68,13 @@ public final class AofReplayer implements Storage.Replay {
         }
         Keyspace keyspace = databases.get(database);
         CommandSpec spec = commands.named(arguments);
-        CommandSpec.Body replay = spec == null ? null : spec.aofReplay();
-        if (spec == null || replay == null) {
+        if (spec == null || spec.aofReplay() == null) {
             runOnKeys(keyspace, spec, arguments, nowMs);
             return;
         }
-        call.beginLoading(keyspace, keyspace.slot(0), reply, nowMs);
-        call.command(spec, arguments);
-        try {
-            replay.run(call);
-        } catch (CommandException e) {
-            throw new LoadException("the command " + spec.fullName() + ", which fails: " + e.getMessage());
+        String error = runner.runInKeyspace(keyspace, keyspace.slot(0), nowMs, spec, arguments);
+        if (error != null) {
+            throw new LoadException("the command " + spec.fullName() + ", which fails: " + error);
         }
     }
 
@@ -130,14 +113,10 @@ public final class AofReplayer implements Storage.Replay {
         CommandSlots.add(locks, databases, keyspace, keys, spec, arguments);
         locks.lock();
         try {
-            reply.reset();
-            reply.clearError();
-            call.beginLoading(keyspace, locks.first(), reply, nowMs);
-            call.command(spec, arguments);
-            spec.body().run(call);
-        } catch (CommandException e) {
-            failed++;
-            log.debug("The command {} in the log fails", spec.fullName());
+            if (runner.runInKeyspace(keyspace, locks.first(), nowMs, spec, arguments) != null) {
+                failed++;
+                log.debug("The command {} in the log fails", spec.fullName());
+            }
         } finally {
             locks.unlock();
         }

@@ -3,24 +3,17 @@ package dev.rondo.server.cluster.raft.replicated;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.command.Arguments;
-import dev.rondo.server.command.Call;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.dispatch.EffectRunner;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.pubsub.Broker;
-import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.ReplyWriter;
 import java.util.BitSet;
-import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,8 +29,7 @@ final class UnitApplier {
     private final Databases databases;
     private final Supplier<CommandTable> commands;
     private final KeyspaceLog log;
-    private final Call call;
-    private final ReplyWriter reply = new ReplyWriter(1024);
+    private final EffectRunner runner;
     private final SlotLocks locks = new SlotLocks();
     private final BitSet swappedDatabases = new BitSet(); // by the present unit
 
@@ -45,12 +37,7 @@ final class UnitApplier {
         this.databases = databases;
         this.commands = commands;
         this.log = log;
-        this.call = new Call(
-                databases,
-                (effects, nowMs) -> {},
-                stats.newShard(false),
-                new SplittableRandom(),
-                new KeyspaceEvents(new Broker(Relay.NONE)));
+        this.runner = new EffectRunner(databases, stats.newShard(false));
     }
 
     /** @throws IllegalStateException if an effect fails, since this node would then differ from the primary */
@@ -141,17 +128,10 @@ final class UnitApplier {
     }
 
     private void runCommand(CommandSpec spec, Keyspace keyspace, byte[][] command, long nowMs) {
-        reply.reset();
-        reply.clearError();
-        call.beginLoading(keyspace, locks.count() == 0 ? keyspace.slot(0) : locks.first(), reply, nowMs);
-        call.command(spec, command);
-        try {
-            Objects.requireNonNullElse(spec.aofReplay(), spec.body()).run(call);
-        } catch (CommandException e) {
-            reply.error(e.getMessage());
-        }
-        if (reply.hasError()) {
-            throw new IllegalStateException(spec.fullName() + " of the primary fails here: " + reply.lastError());
+        Slot first = locks.count() == 0 ? keyspace.slot(0) : locks.first();
+        String error = runner.runInKeyspace(keyspace, first, nowMs, spec, command);
+        if (error != null) {
+            throw new IllegalStateException(spec.fullName() + " of the primary fails here: " + error);
         }
     }
 }

@@ -1,0 +1,77 @@
+package dev.rondo.server.dispatch;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The one place that runs an effect again: for replication streams, both kinds of Raft logs, the AOF and
+ * {@code rondo recover}. An effect runs without a client, without gates, and without new effects or events. Nothing
+ * expires meanwhile, because deletions are effects too.
+ *
+ * <p>Not thread-safe. The caller holds the locks of the slots, and decides what a failure means.
+ */
+public final class EffectRunner {
+    private final Call call;
+    private final ReplyWriter reply = new ReplyWriter(1024);
+
+    public EffectRunner(Databases databases, CommandStats.Shard stats) {
+        this.call = new Call(
+                databases,
+                (effects, nowMs) -> {},
+                stats,
+                new SplittableRandom(),
+                new KeyspaceEvents(new Broker(Relay.NONE)));
+    }
+
+    /**
+     * Runs an effect on one slot of a sharded cluster.
+     *
+     * @param version the version of the keys that the effect writes
+     * @param nowMs the time at which the primary ran the command
+     * @return the error; null if there is none
+     */
+    public @Nullable String runInSlot(
+            Slot slot, int database, long version, long nowMs, CommandSpec spec, byte[][] command) {
+        call.beginApplying(slot, version, reply, nowMs);
+        call.use(slot.database() + database);
+        return run(spec, spec.body(), command);
+    }
+
+    /**
+     * Runs an effect on a server without shards.
+     *
+     * @param first the first locked slot; any slot if the effect has no keys
+     * @param nowMs the time at which the command ran
+     * @return the error; null if there is none
+     */
+    public @Nullable String runInKeyspace(
+            Keyspace keyspace, Slot first, long nowMs, CommandSpec spec, byte[][] command) {
+        call.beginLoading(keyspace, first, reply, nowMs);
+        return run(spec, requireNonNullElse(spec.aofReplay(), spec.body()), command);
+    }
+
+    private @Nullable String run(CommandSpec spec, CommandSpec.Body body, byte[][] command) {
+        reply.reset();
+        reply.clearError();
+        call.command(spec, command);
+        try {
+            body.run(call);
+        } catch (CommandException e) {
+            reply.error(e.getMessage());
+        }
+        return reply.lastError();
+    }
+}

@@ -3,6 +3,7 @@ package dev.rondo.server;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.StartException;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 /** A plain server inside the test, on a free port, with a folder of its own, and the clients that a test opened. */
 public final class PlainNode implements AutoCloseable {
     private final RondoServer server;
+    private final ShadowKeyspace shadow;
     private final List<WireClient> clients = new CopyOnWriteArrayList<>();
 
     /** Starts a node with directives given as name, value, name, value... */
@@ -23,11 +25,27 @@ public final class PlainNode implements AutoCloseable {
     }
 
     private PlainNode(RondoServerBuilder builder) {
+        this(builder, new ShadowKeyspace());
+    }
+
+    private PlainNode(RondoServerBuilder builder, ShadowKeyspace shadow) {
+        this.shadow = shadow;
         try {
             server = builder.start();
         } catch (StartException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Starts a node for tests of commands. Closing it fails if a write did not replay: see {@link ShadowKeyspace}. */
+    public static PlainNode shadowed(String... directives) {
+        return shadowed(TestHooks.NONE, directives);
+    }
+
+    /** As the other method, with hooks such as a clock. */
+    public static PlainNode shadowed(TestHooks hooks, String... directives) {
+        ShadowKeyspace shadow = new ShadowKeyspace();
+        return new PlainNode(set(plain(), directives).with(hooks.withObserver(shadow::follow)), shadow);
     }
 
     /** Starts a node with something between its parts. */
@@ -119,5 +137,8 @@ public final class PlainNode implements AutoCloseable {
     public void close() {
         clients.forEach(WireClient::close);
         server.close();
+        shadow.takeDifference().ifPresent(difference -> {
+            throw difference;
+        });
     }
 }

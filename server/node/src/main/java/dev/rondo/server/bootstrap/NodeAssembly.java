@@ -47,6 +47,7 @@ import dev.rondo.server.command.ErrorStats;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.command.admin.ReplicaOfCommands;
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
@@ -349,7 +350,7 @@ final class NodeAssembly {
 
     private Node newNode(Databases databases, NodeParts parts, Users users, Clients clients, Observers observers)
             throws StartException {
-        CommitMode commitMode = hooks.commits().apply(commitMode());
+        CommitMode commitMode = hooks.commits().apply(commitMode(databases));
         List<CommandSpec> commands = commands(parts);
         CommandTable table = new CommandTable(commands, config.renames().of(commands));
         AccessControl access = new AccessControl(users, table, config);
@@ -605,10 +606,14 @@ final class NodeAssembly {
     }
 
     /** The commit mode, which follows the configuration. */
-    private CommitMode commitMode() {
+    private CommitMode commitMode(Databases databases) {
         CommitRules rules = new ConfiguredCommits(config);
         if (cluster == null) {
-            return storage.commits(rules, feed::append);
+            CommitPath observer = hooks.observer().follow(databases, () -> node().commands());
+            return storage.commits(rules, (effects, nowMs) -> {
+                feed.append(effects);
+                observer.commit(effects, nowMs);
+            });
         }
         if (raft != null) {
             return raft.commitMode();

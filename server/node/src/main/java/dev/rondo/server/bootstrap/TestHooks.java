@@ -3,8 +3,11 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.TypeDefinition;
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.function.UnaryOperator;
  * @param redirectTime the nanoseconds by which a stopping node decides how long it redirects clients
  * @param types the data types besides strings
  * @param versions the cluster versions that the node supports. A test can make up the next release
+ * @param observer gets each change of a single server
  */
 public record TestHooks(
         UnaryOperator<EffectApplier> effects,
@@ -34,7 +38,15 @@ public record TestHooks(
         Clock clock,
         LongSupplier redirectTime,
         List<TypeDefinition<?>> types,
-        ProtocolVersions versions) {
+        ProtocolVersions versions,
+        Observer observer) {
+    /** Follows the changes of a single server. */
+    @FunctionalInterface
+    public interface Observer {
+        /** Called once, before the first change. The commands exist only later. */
+        CommitPath follow(Databases databases, Supplier<CommandTable> commands);
+    }
+
     public static final TestHooks NONE = new TestHooks(
             UnaryOperator.identity(),
             UnaryOperator.identity(),
@@ -43,40 +55,45 @@ public record TestHooks(
             Clock.system(),
             System::nanoTime,
             AllTypes.DEFINITIONS,
-            ProtocolVersions.SUPPORTED);
+            ProtocolVersions.SUPPORTED,
+            (databases, commands) -> (effects, nowMs) -> {});
 
     public TestHooks withEffects(UnaryOperator<EffectApplier> other) {
-        return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types, versions);
+        return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, observer);
     }
 
     public TestHooks withTables(UnaryOperator<ClusterListener> other) {
-        return new TestHooks(effects, other, commits, tombstoneBudget, clock, redirectTime, types, versions);
+        return new TestHooks(effects, other, commits, tombstoneBudget, clock, redirectTime, types, versions, observer);
     }
 
     public TestHooks withCommits(UnaryOperator<CommitMode> other) {
-        return new TestHooks(effects, tables, other, tombstoneBudget, clock, redirectTime, types, versions);
+        return new TestHooks(effects, tables, other, tombstoneBudget, clock, redirectTime, types, versions, observer);
     }
 
     public TestHooks withTombstoneBudget(Supplier<TombstoneBudget> other) {
-        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types, versions);
+        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types, versions, observer);
     }
 
     public TestHooks withClock(Clock other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, other, redirectTime, types, versions);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, other, redirectTime, types, versions, observer);
     }
 
     public TestHooks withRedirectTime(LongSupplier other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, other, types, versions);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, other, types, versions, observer);
     }
 
     public TestHooks withType(TypeDefinition<?> added) {
         List<TypeDefinition<?>> all = new ArrayList<>(types);
         all.add(added);
         return new TestHooks(
-                effects, tables, commits, tombstoneBudget, clock, redirectTime, List.copyOf(all), versions);
+                effects, tables, commits, tombstoneBudget, clock, redirectTime, List.copyOf(all), versions, observer);
     }
 
     public TestHooks withVersions(ProtocolVersions other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, types, other);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, types, other, observer);
+    }
+
+    public TestHooks withObserver(Observer other) {
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, other);
     }
 }

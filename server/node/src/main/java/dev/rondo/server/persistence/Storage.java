@@ -3,7 +3,6 @@ package dev.rondo.server.persistence;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
-import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
@@ -154,10 +153,10 @@ public final class Storage {
     }
 
     /** The commit mode of a server without a cluster. The observer gets the same effects as the AOF. */
-    public CommitMode commits(CommitRules rules, Consumer<Effects> observer) {
+    public CommitMode commits(CommitRules rules, CommitPath observer) {
         CommitPath path = (effects, nowMs) -> {
             aof.append(effects);
-            observer.accept(effects);
+            observer.commit(effects, nowMs);
         };
         return commits(CommitMode.async(path, slot -> 0, rules));
     }

@@ -23,7 +23,7 @@ class KeyspaceEventsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
         listener = node.connect();
         listener.call("PSUBSCRIBE", "__*key*__:*");

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class FilterDirectivesTest {
     @Test
     void theDirectivesShapeFiltersThatAreCreatedWithoutOptions() {
-        try (PlainNode node = new PlainNode()) {
+        try (PlainNode node = PlainNode.shadowed()) {
             WireClient client = node.connect();
             client.call("CONFIG SET bf-error-rate 0.001 bf-initial-size 7 bf-expansion-factor 3".split(" "));
             client.call("BF.ADD", "b", "ant");

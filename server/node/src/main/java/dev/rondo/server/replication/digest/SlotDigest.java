@@ -144,6 +144,13 @@ public final class SlotDigest {
         return size;
     }
 
+    /** The hash of a value with its type and metadata, such as consumer groups. It does not depend on the encoding. */
+    public static long hashOf(Object value) {
+        ValueHash content = new ValueHash(DataType.of(value).redisName().hashCode());
+        DataType.of(value).digest(value, content);
+        return mixed(content.sequence ^ content.sum);
+    }
+
     /** Computes {@link #hash} run by run. All runs of a string but the last consist of whole words. */
     private static final class StringHash {
         private final StringBytes string;

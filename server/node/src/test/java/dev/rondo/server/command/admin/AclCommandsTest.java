@@ -30,7 +30,7 @@ class AclCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         admin = node.connect();
     }
 

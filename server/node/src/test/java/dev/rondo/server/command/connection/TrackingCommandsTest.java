@@ -26,7 +26,7 @@ class TrackingCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         writer = node.connect();
         reader = node.connect();
         reader.call("HELLO", "3");

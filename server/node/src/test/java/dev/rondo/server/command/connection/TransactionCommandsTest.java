@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
+import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.client.Transaction;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
@@ -33,7 +34,7 @@ class TransactionCommandsTest {
 
     @BeforeEach
     void start() {
-        node = PlainNode.withClock(() -> System.currentTimeMillis() + clockAheadMs.get());
+        node = PlainNode.shadowed(TestHooks.NONE.withClock(() -> System.currentTimeMillis() + clockAheadMs.get()));
         client = node.connect();
         other = node.connect();
         client.call("MSET", "k", "1", "k2", "2");

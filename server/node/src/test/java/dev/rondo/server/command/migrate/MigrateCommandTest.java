@@ -28,7 +28,7 @@ class MigrateCommandTest {
 
     @BeforeEach
     void start() {
-        source = new PlainNode("io-threads", "1");
+        source = PlainNode.shadowed("io-threads", "1");
         client = source.connect();
     }
 
@@ -91,7 +91,7 @@ class MigrateCommandTest {
 
     @Test
     void keysMoveWithTheirValuesAndTimes() {
-        try (PlainNode target = new PlainNode()) {
+        try (PlainNode target = PlainNode.shadowed()) {
             call("SET s hello PX 100000");
             call("RPUSH l a b c");
             call("SADD i 1 2 3");
@@ -119,7 +119,7 @@ class MigrateCommandTest {
 
     @Test
     void largeValuesAndManyKeysArrive() {
-        try (PlainNode target = new PlainNode()) {
+        try (PlainNode target = PlainNode.shadowed()) {
             String large = "0123456789abcdef".repeat(1 << 16);
             for (int i = 0; i < 12; i++) {
                 client.call("SETRANGE", "large" + i, "0", i + large);
@@ -143,7 +143,7 @@ class MigrateCommandTest {
 
     @Test
     void copyReplaceAndWhatTheTargetRefuses() {
-        try (PlainNode target = new PlainNode()) {
+        try (PlainNode target = PlainNode.shadowed()) {
             WireClient there = target.connect();
             call("SET a 1");
             call("SET b 2");
@@ -168,7 +168,7 @@ class MigrateCommandTest {
 
     @Test
     void passwordsOpenTheTarget() {
-        try (PlainNode target = new PlainNode("requirepass", "secret")) {
+        try (PlainNode target = PlainNode.shadowed("requirepass", "secret")) {
             call("SET a 1");
             assertEquals(
                     new Err("ERR Target instance replied with error: NOAUTH Authentication required."),
@@ -183,7 +183,7 @@ class MigrateCommandTest {
 
     @Test
     void aConnectionIsUsedAgainAndReplacedIfTheTargetHasClosedIt() {
-        try (PlainNode target = new PlainNode()) {
+        try (PlainNode target = PlainNode.shadowed()) {
             WireClient there = target.connect();
             call("MSET a 1 b 2 c 3");
             assertEquals("OK", call(migrate(target.port(), "a 1 5000")));
@@ -197,7 +197,7 @@ class MigrateCommandTest {
 
     @Test
     void aLoginDoesNotServeLaterRequests() {
-        try (PlainNode target = new PlainNode("requirepass", "secret")) {
+        try (PlainNode target = PlainNode.shadowed("requirepass", "secret")) {
             call("MSET a 1 b 2");
             assertEquals("OK", call(migrate(target.port(), "a 0 5000 AUTH secret")));
             assertTrue(call(migrate(target.port(), "b 0 5000")).toString().contains("NOAUTH"));

@@ -28,7 +28,7 @@ class FunctionCommandsTest {
             redis.register_function('loop', function() while true do end end)
             """;
 
-    private final PlainNode node = new PlainNode("busy-reply-threshold", "100");
+    private final PlainNode node = PlainNode.shadowed("busy-reply-threshold", "100");
     private final WireClient client = node.connect();
 
     @AfterEach

@@ -17,7 +17,7 @@ class ScriptCommandsTest {
     private static final String ONE = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db"; // return 1
     private static final Err NO_SCRIPT = new Err("NOSCRIPT No matching script. Please use EVAL.");
 
-    private final PlainNode node = new PlainNode("busy-reply-threshold", "100");
+    private final PlainNode node = PlainNode.shadowed("busy-reply-threshold", "100");
     private final WireClient client = node.connect();
     private final WireClient other = node.connect();
 

@@ -21,7 +21,7 @@ class ScanCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode("hz", "100", "enable-debug-command", "yes");
+        node = PlainNode.shadowed("hz", "100", "enable-debug-command", "yes");
         client = node.connect();
     }
 

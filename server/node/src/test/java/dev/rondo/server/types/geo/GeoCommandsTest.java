@@ -18,7 +18,7 @@ class GeoCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
         call("GEOADD Sicily 13.361389 38.115556 Palermo 15.087269 37.502669 Catania");
     }

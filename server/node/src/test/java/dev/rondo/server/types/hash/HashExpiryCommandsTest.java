@@ -20,7 +20,7 @@ class HashExpiryCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
     }
 

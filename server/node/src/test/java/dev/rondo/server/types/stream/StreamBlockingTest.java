@@ -28,7 +28,7 @@ class StreamBlockingTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
     }
 

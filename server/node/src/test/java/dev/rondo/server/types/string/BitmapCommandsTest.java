@@ -20,7 +20,7 @@ class BitmapCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
     }
 

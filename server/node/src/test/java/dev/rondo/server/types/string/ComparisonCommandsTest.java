@@ -142,7 +142,7 @@ class ComparisonCommandsTest {
 
     @Test
     void scriptsAndTransactionsCompareToo() {
-        try (PlainNode node = new PlainNode()) {
+        try (PlainNode node = PlainNode.shadowed()) {
             WireClient client = node.connect();
             client.call("SET", "k", "1");
             String script = "return {redis.call('SET', KEYS[1], '2', 'IFEQ', '0'),"
@@ -162,7 +162,7 @@ class ComparisonCommandsTest {
     /** A change of the value that failed its condition is no change for clients that watch the key. */
     @Test
     void onlyConditionsThatHoldCauseEventsAndTouchWatchedKeys() {
-        try (PlainNode node = new PlainNode("notify-keyspace-events", "EA")) {
+        try (PlainNode node = PlainNode.shadowed("notify-keyspace-events", "EA")) {
             WireClient client = node.connect();
             WireClient watcher = node.connect();
             WireClient listener = node.connect();

@@ -20,7 +20,7 @@ class SortedSetCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
         call("ZADD z 1 a 2 b 3 c 4 d");
     }

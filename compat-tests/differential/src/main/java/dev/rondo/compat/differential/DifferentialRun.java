@@ -3,6 +3,8 @@ package dev.rondo.compat.differential;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoGroup;
 import dev.rondo.compat.testkit.RondoNodes;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.StartException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -53,6 +55,12 @@ public final class DifferentialRun implements Callable<Integer> {
             description = "after each thousand commands, redis-server and Rondo load the files of each other")
     private boolean disk;
 
+    @Option(
+            names = "--replay",
+            description = "without another server: check that each write replays to the same keys, and survives the"
+                    + " RDB format, while keys expire and are evicted, and rights and settings change")
+    private boolean replay;
+
     @Option(names = "--differences", description = "how many distinct differences to look for (default: 1)")
     private int maxDifferences = 1;
 
@@ -70,18 +78,38 @@ public final class DifferentialRun implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
+    public Integer call() throws ConfigException, StartException {
+        if (replay) {
+            return checkReplay();
+        }
         Model model = reference.identify();
         if (disk && model != Model.installed()) {
             throw reference.usageError("--disk works only with the installed Redis.");
         }
-        List<CommandFamily> chosen = families == null ? Families.of(model) : Families.named(model, families);
-        System.out.printf(
-                "seed %d, %d commands of %s%n",
-                seed, commands, chosen.stream().map(CommandFamily::name).toList());
+        List<CommandFamily> chosen = choose(Families.of(model));
         long beginNs = System.nanoTime();
         DifferentialTester.Result result = compare(chosen, Differences.of(model));
         return report(result, (System.nanoTime() - beginNs) / 1e9);
+    }
+
+    private int checkReplay() throws ConfigException, StartException {
+        if (cluster || replicated || disk || events || candidatePort != 0) {
+            throw reference.usageError("--replay has its own server, and can't be combined with another mode.");
+        }
+        DifferentialRun.class.getClassLoader().setPackageAssertionStatus("dev.rondo", true);
+        try (ReplayTester tester = new ReplayTester(choose(ReplayTester.allFamilies()))) {
+            long beginNs = System.nanoTime();
+            DifferentialTester.Result result = tester.run(seed, commands, maxDifferences);
+            return report(result, (System.nanoTime() - beginNs) / 1e9);
+        }
+    }
+
+    private List<CommandFamily> choose(List<CommandFamily> all) {
+        List<CommandFamily> chosen = families == null ? all : Families.named(all, families);
+        System.out.printf(
+                "seed %d, %d commands of %s%n",
+                seed, commands, chosen.stream().map(CommandFamily::name).toList());
+        return chosen;
     }
 
     private DifferentialTester.Result compare(List<CommandFamily> chosen, Differences meant) {

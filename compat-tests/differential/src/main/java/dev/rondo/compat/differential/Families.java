@@ -76,16 +76,15 @@ public final class Families {
     }
 
     public static List<CommandFamily> named(List<String> names) {
-        return named(Model.installed(), names);
+        return named(all(), names);
     }
 
-    static List<CommandFamily> named(Model model, List<String> names) {
-        List<CommandFamily> chosen = of(model).stream()
-                .filter(family -> names.contains(family.name()))
-                .toList();
+    static List<CommandFamily> named(List<CommandFamily> all, List<String> names) {
+        List<CommandFamily> chosen =
+                all.stream().filter(family -> names.contains(family.name())).toList();
         if (chosen.size() != names.size()) {
-            throw new IllegalArgumentException("families are "
-                    + of(model).stream().map(CommandFamily::name).toList() + ", not " + names);
+            throw new IllegalArgumentException(
+                    "families are " + all.stream().map(CommandFamily::name).toList() + ", not " + names);
         }
         return chosen;
     }

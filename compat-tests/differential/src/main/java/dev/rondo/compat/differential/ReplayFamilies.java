@@ -1,0 +1,87 @@
+package dev.rondo.compat.differential;
+
+import static dev.rondo.compat.differential.Args.drawn;
+import static dev.rondo.compat.differential.Args.integer;
+import static dev.rondo.compat.differential.Args.key;
+import static dev.rondo.compat.differential.Args.oneWordOf;
+import static dev.rondo.compat.differential.Args.option;
+import static dev.rondo.compat.differential.Args.optionally;
+import static dev.rondo.compat.differential.Args.repeated;
+import static dev.rondo.compat.differential.Args.value;
+import static dev.rondo.compat.differential.Args.word;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What {@link ReplayTester} mixes into each episode. A comparison with another server could not use most of it. */
+final class ReplayFamilies {
+    /** The user of an episode's clients. Its rights change. */
+    static final String USER = "replayer";
+
+    /** Settings that must not influence a replay, with some values. The first value is the default. */
+    static final Map<String, List<String>> SETTINGS = new TreeMap<>(Map.ofEntries(
+            Map.entry("hash-max-listpack-entries", List.of("512", "0", "2")),
+            Map.entry("set-max-intset-entries", List.of("512", "0", "2")),
+            Map.entry("set-max-listpack-entries", List.of("128", "0", "2")),
+            Map.entry("zset-max-listpack-entries", List.of("128", "0", "2")),
+            Map.entry("list-max-listpack-size", List.of("-2", "1", "3")),
+            Map.entry("stream-node-max-entries", List.of("100", "1", "3")),
+            Map.entry("stream-idmp-duration", List.of("100", "1")),
+            Map.entry("stream-idmp-maxsize", List.of("100", "1")),
+            Map.entry("hll-sparse-max-bytes", List.of("3000", "0", "30")),
+            Map.entry("bf-initial-size", List.of("100", "1")),
+            Map.entry("bf-expansion-factor", List.of("2", "0", "3")),
+            Map.entry("cf-initial-size", List.of("1024", "4")),
+            Map.entry("cf-max-iterations", List.of("20", "1")),
+            Map.entry("cf-max-expansions", List.of("32", "1", "100")),
+            Map.entry("maxmemory-policy", List.of("noeviction", "allkeys-lfu", "allkeys-random", "volatile-ttl")),
+            Map.entry("maxmemory", List.of("0", "0", "0", "0", "0", "0", "1", "4000"))));
+
+    private static final String FAILS_HALF_WAY = "redis.call('RPUSH', KEYS[1], 'a') redis.pcall('SELECT', ARGV[1])"
+            + " redis.call('PEXPIRE', KEYS[2], 1) redis.call('SADD', KEYS[2], 'b') error('half way')";
+
+    private ReplayFamilies() {}
+
+    /** Keys and fields that expire within milliseconds. Some hashes have more fields than expire in one step. */
+    static CommandFamily lifetimes() {
+        Arg soon = drawn(draw -> Integer.toString(draw.between(1, 20)));
+        Arg manyFields = (args, draw) -> {
+            int count = draw.oneOf(257, 300, 600);
+            args.add(Integer.toString(count));
+            for (int i = 0; i < count; i++) {
+                args.addAll(List.of(Integer.toString(i), "1"));
+            }
+        };
+        return CommandFamily.named("lifetimes")
+                .command(10, "PEXPIRE", key(), soon)
+                .command(3, "SET", key(), value(), option("PX", soon))
+                .command(4, "HSETEX", key(), option("PX", soon), word("FIELDS"), word("1"), value(), value())
+                .command(2, "HSETEX", key(), option("PX", soon), word("FIELDS"), manyFields)
+                .command(3, "RENAME", key(), key())
+                .command(2, "COPY", key(), key(), word("REPLACE"))
+                .command(2, "MOVE", key(), oneWordOf("0", "1"))
+                .command(4, "DEL", repeated(1, 3, key()));
+    }
+
+    /** Changes of rights and settings, counters at their limits, and scripts that fail after their first writes. */
+    static CommandFamily disturbances() {
+        List<String> names = List.copyOf(SETTINGS.keySet());
+        Arg setting = (args, draw) -> {
+            String name = draw.pick(names);
+            args.addAll(List.of(name, draw.pick(SETTINGS.getOrDefault(name, List.of()))));
+        };
+        Arg user = drawn(draw -> USER);
+        Arg everything = (args, draw) -> args.addAll(List.of("alldbs", "allkeys", "+@all"));
+        Arg database = oneWordOf("0", "1", "2");
+        return CommandFamily.named("disturbances")
+                .unspoiled(10, ReplyRule.EXACT, "CONFIG SET", setting)
+                .unspoiled(8, ReplyRule.EXACT, "ACL SETUSER", user, everything)
+                .unspoiled(3, ReplyRule.EXACT, "ACL SETUSER", user, oneWordOf("-select", "-del", "db=0,1", "db=0,2"))
+                .command(6, "SELECT", database)
+                .command(3, "MULTI")
+                .command(8, "EXEC")
+                .command(4, "EVAL", drawn(draw -> FAILS_HALF_WAY), word("2"), key(), key(), database)
+                .command(2, "XSETID", key(), word("9-9"), optionally(90, option("ENTRIESADDED", integer())));
+    }
+}

@@ -86,7 +86,7 @@ final class GroupHost implements AutoCloseable {
     private volatile boolean isLeaving;
     private final int[] notCounted = new int[SlotGroups.GROUPS];
     private long lookedAtNs;
-    /** Where a tick begins. It changes, so that groups whose handovers fail don't always use up the limit. */
+    /** The first group of a tick. It rotates. Otherwise the same failing handovers could always use up the limit. */
     private int firstGroup;
 
     private final long[] servedSinceNs = new long[SlotGroups.GROUPS];
@@ -336,8 +336,8 @@ final class GroupHost implements AutoCloseable {
     /**
      * Passes on a group that this node leads, if its state is behind or its disk fails.
      *
-     * @param loaded the members whose states are almost current. They may still be starting, because a start ends
-     *     only when every group is served
+     * @param loaded the members whose states are almost current. They may still be starting. A node finishes its
+     *     start only when every group is served
      */
     private void decline(int group, List<MemberId> loaded) {
         if (loaded.contains(identities.in(group))) {

@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.KeyspaceEvents;
+import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -24,16 +25,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe. The caller holds the locks of the slots, and decides what a failure means.
  */
 public final class EffectRunner {
+    private static final CommitPath NO_COMMIT = (effects, nowMs) -> {
+        throw new IllegalStateException("a replayed effect had effects");
+    };
+
     private final Call call;
     private final ReplyWriter reply = new ReplyWriter(1024);
 
     public EffectRunner(Databases databases, CommandStats.Shard stats) {
         this.call = new Call(
-                databases,
-                (effects, nowMs) -> {},
-                stats,
-                new SplittableRandom(),
-                new KeyspaceEvents(new Broker(Relay.NONE)));
+                databases, NO_COMMIT, stats, new SplittableRandom(), new KeyspaceEvents(new Broker(Relay.NONE)));
     }
 
     /**

@@ -262,7 +262,8 @@ class NewTypeTest {
             assertTrue(((List<?>) client.call("HELLO")).contains(modules));
             assertTrue(client.call("INFO", "modules").toString().contains("module:name=tapes,ver=1,"));
             assertEquals(
-                    List.of("tape.add", "tape.sum"), client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "tapes"));
+                    List.of("tape.add", "tape.sum", "tape.throw", "tape.differ"),
+                    client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "tapes"));
         }
     }
 

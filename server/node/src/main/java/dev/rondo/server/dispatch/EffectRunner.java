@@ -16,15 +16,21 @@ import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The one place that runs an effect again: for replication streams, both kinds of Raft logs, the AOF and
  * {@code rondo recover}. An effect runs without a client, without gates, and without new effects or events. Nothing
  * expires meanwhile, because deletions are effects too.
  *
+ * <p>An effect fails if it replies with an error or throws. Its keys may then be half changed. The slots can still
+ * remove or replace them, and the runner can go on.
+ *
  * <p>Not thread-safe. The caller holds the locks of the slots, and decides what a failure means.
  */
 public final class EffectRunner {
+    private static final Logger log = LoggerFactory.getLogger(EffectRunner.class);
     private static final CommitPath NO_COMMIT = (effects, nowMs) -> {
         throw new IllegalStateException("a replayed effect had effects");
     };
@@ -72,6 +78,9 @@ public final class EffectRunner {
             body.run(call);
         } catch (CommandException e) {
             reply.error(e.getMessage());
+        } catch (RuntimeException | StackOverflowError | AssertionError e) {
+            log.error("The effect {} throws", spec.fullName(), e);
+            return "ERR " + e;
         }
         return reply.lastError();
     }

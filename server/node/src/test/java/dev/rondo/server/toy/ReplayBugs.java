@@ -1,0 +1,39 @@
+package dev.rondo.server.toy;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Flag;
+import java.util.function.Consumer;
+
+/** Commands with a bug on purpose. Each is TAPE.ADD for its client, but its replay appends a further 1000. */
+final class ReplayBugs {
+    private ReplayBugs() {}
+
+    /** The replay of TAPE.THROW throws in the middle of its change. */
+    static CommandSpec throwing() {
+        return buggy("tape.throw", call -> {
+            throw new IllegalStateException("a bug on purpose");
+        });
+    }
+
+    /** The replay of TAPE.DIFFER reports no failure. */
+    static CommandSpec differing() {
+        return buggy("tape.differ", call -> call.changed(call.write(call.argument(1))));
+    }
+
+    private static CommandSpec buggy(String name, Consumer<Call> endOfReplay) {
+        return command(name, -2)
+                .flags(Flag.WRITE, Flag.DENYOOM)
+                .keys(1, 1, 1, "RW", "insert")
+                .runs(call -> {
+                    TapeType.add(call);
+                    if (call.isApplying()) {
+                        Tape tape = Call.valueOf(call.write(call.argument(1)), Tape.class);
+                        tape.numbers.add(1000L);
+                        endOfReplay.accept(call);
+                    }
+                });
+    }
+}

@@ -20,6 +20,14 @@ groups:
         annotations:
           summary: "{{ $value }} Raft groups have no leader"
           description: "A majority of their members must be there before their slots are served."
+      - alert: RondoKeysQuarantined
+        expr: max by (job) (rondo_keys_quarantined) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} keys are quarantined"
+          description: "Commands on them get an error. Run rondo admin quarantine."
       - alert: RondoLastWritesMissing
         expr: increase(rondo_slots_taken_outdated_total[10m]) > 0
         labels:
@@ -136,3 +144,10 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has missed a scheduled backup"
           description: "The log of the coordinator says why."
+      - alert: RondoReplicaRepaired
+        expr: increase(rondo_raft_writes_not_replayed_total[1h]) + increase(rondo_raft_scrub_differences_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Keys of {{ $labels.instance }} have differed from those of its primary"
+          description: "The node repairs them. Please report the errors in its log as a bug."

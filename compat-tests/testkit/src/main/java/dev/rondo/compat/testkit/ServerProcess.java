@@ -6,11 +6,13 @@ import dev.rondo.server.bootstrap.process.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -262,7 +264,17 @@ public final class ServerProcess implements AutoCloseable {
                 server.jvm.vacate();
             }
         }
-        servers.forEach(ServerProcess::close);
+        RuntimeException failure = null;
+        for (ServerProcess server : servers) {
+            try {
+                server.close();
+            } catch (RuntimeException e) {
+                failure = failure == null ? e : failure;
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
     }
 
     @Override
@@ -272,7 +284,23 @@ public final class ServerProcess implements AutoCloseable {
         if (isAlive()) {
             kill();
         }
+        Optional<String> repair = firstRepair();
         removeFolder();
+        if (repair.isPresent()) {
+            throw new IllegalStateException(name + " has met a bug in a replay: " + repair.get());
+        }
+    }
+
+    /** A replica heals such a bug by itself, so only its log shows it. */
+    private Optional<String> firstRepair() {
+        if (!Files.exists(log)) {
+            return Optional.empty();
+        }
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains("needs a repair")).findFirst();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private boolean isResponsive() {

@@ -23,6 +23,9 @@ public final class Errors {
     /** Tells a gateway that an earlier request for the slot was sent back, so that this one must not run before it. */
     public static final String BEHIND_ANOTHER = "TRYAGAIN An earlier request for the slot was sent back";
 
+    public static final String QUARANTINED = "QUARANTINED A write to the key could not be replayed, so its value is"
+            + " unknown. Delete or overwrite the key, or run rondo admin quarantine";
+
     private static final int MAX_ARGUMENT_CHARS = 128;
 
     public static final String OUT_OF_MEMORY = "OOM command not allowed when used memory > 'maxmemory'.";

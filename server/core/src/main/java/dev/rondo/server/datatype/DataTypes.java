@@ -22,6 +22,7 @@ public final class DataTypes implements RdbValue.Decoder {
      */
     public DataTypes(List<? extends DataType<?>> types) {
         add(StringType.STRING.codec());
+        add(QuarantinedValue.TYPE.codec());
         types.forEach(type -> add(type.codec()));
     }
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.server.datatype.Value;
+import java.util.function.Supplier;
 
 /**
  * Keeps the state that a slot had at one moment, while the slot goes on changing; see {@link Slot#attach}. Called
@@ -21,6 +22,18 @@ public interface CopyOnWriteView {
         @Override
         default boolean has(Entry entry) {
             return true;
+        }
+    }
+
+    /** Locks and returns the slot that shows a view. Until then, a client can move the view to another slot. */
+    static Slot lock(Supplier<Slot> home) {
+        while (true) {
+            Slot slot = home.get();
+            slot.lock();
+            if (slot == home.get()) {
+                return slot;
+            }
+            slot.unlock();
         }
     }
 

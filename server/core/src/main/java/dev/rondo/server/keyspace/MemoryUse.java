@@ -59,6 +59,7 @@ public final class MemoryUse implements MemoryBudget {
     private final AtomicInteger handAngle = new AtomicInteger();
     private final EvictionDebts debts = new EvictionDebts();
     private final ChunkPool chunks = new ChunkPool();
+    private final QuarantineCount quarantined = new QuarantineCount();
     private final StoredChunks storedChunks = new StoredChunks();
     private final SyncBudget syncBudget = new SyncBudget(this);
     private final SnapshotBudget snapshotBudget = new SnapshotBudget(this, System::nanoTime);
@@ -267,6 +268,10 @@ public final class MemoryUse implements MemoryBudget {
     /** The free chunks for long strings. */
     public ChunkPool chunks() {
         return chunks;
+    }
+
+    public QuarantineCount quarantined() {
+        return quarantined;
     }
 
     public StoredChunks storedChunks() {

@@ -378,6 +378,7 @@ public final class Slot extends ReservableLock {
         entry.viewEpoch(viewEpoch);
         countKeys(counts, 1);
         contents.keys.add(index);
+        memory.quarantined().count(entries, value, 1);
         noteValue(entry, 0);
         return entry;
     }
@@ -401,11 +402,13 @@ public final class Slot extends ReservableLock {
         noteValue(entry, before);
         views.dropped(entry, old == value ? null : old);
         if (old != value) {
+            memory.quarantined().count(entries, value, 1);
             release(old);
         }
     }
 
     private void release(@Nullable Object value) {
+        memory.quarantined().count(entries, value, -1);
         memory.storedChunks().removed(entries, value);
         StringValue.release(value, memory.chunks());
     }
@@ -699,6 +702,7 @@ public final class Slot extends ReservableLock {
         }
         long clearedBytes = bytes;
         resized(-bytes);
+        memory.quarantined().cleared(removed);
         memory.storedChunks().cleared(removed);
         views.clearing(cleared, clearedBytes);
         cleared.release();

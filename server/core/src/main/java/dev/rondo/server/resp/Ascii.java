@@ -1,12 +1,14 @@
 package dev.rondo.server.resp;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /** Conversions between numbers, words and their ASCII bytes that neither allocate more than the result nor throw. */
 public final class Ascii {
     /** The longest decimal form of a 64-bit integer: a sign and 19 digits. */
     public static final int MAX_LONG_DIGITS = 20;
 
+    private static final int MAX_QUOTED_BYTES = 200;
     private static final byte[] MIN_LONG = bytes("-9223372036854775808");
 
     /** 1, 10, 100 and so on, as far as they fit into a long. */
@@ -163,5 +165,35 @@ public final class Ascii {
     /** See {@link #toLong(byte[], int, int)}. */
     public static long toLong(byte[] bytes) {
         return toLong(bytes, 0, bytes.length);
+    }
+
+    /** As the other method, for a key in a message. */
+    public static String quoted(byte[] text) {
+        return quoted(text, MAX_QUOTED_BYTES);
+    }
+
+    /** The text in quotes, as redis-cli reads it. Three dots follow if it was cut at {@code maxBytes}. */
+    public static String quoted(byte[] text, int maxBytes) {
+        StringBuilder quoted = new StringBuilder("\"");
+        for (int i = 0; i < Math.min(text.length, maxBytes); i++) {
+            quoted.append(escaped((char) (text[i] & 0xff)));
+        }
+        return quoted.append(text.length > maxBytes ? "\"..." : "\"").toString();
+    }
+
+    /** How Redis writes a byte between quotes. */
+    public static String escaped(char c) {
+        return switch (c) {
+            case '\\', '"' -> "\\" + c;
+            case '\n' -> "\\n";
+            case '\r' -> "\\r";
+            case '\t' -> "\\t";
+            case 7 -> "\\a";
+            case '\b' -> "\\b";
+            default ->
+                c >= ' ' && c <= '~'
+                        ? String.valueOf(c)
+                        : "\\x" + HexFormat.of().toHexDigits((byte) c);
+        };
     }
 }

@@ -36,11 +36,13 @@ final class Execution {
     private final CommandStats.Shard stats;
     private final ErrorStats errors;
     private final Observers observers;
+    private final Quarantine quarantine;
     private long nowMs; // time of the batch: all commands of one read have the same time
 
     Execution(Node node, Call call) {
         this.databases = node.databases();
         this.call = call;
+        this.quarantine = new Quarantine(databases);
         this.stats = call.stats();
         this.errors = node.errorStats();
         this.observers = node.observers();
@@ -159,6 +161,7 @@ final class Execution {
     /** Runs the command. After a client's mistake, an error reply replaces what was written so far. */
     private void runBody(CommandSpec.Body body, int replyStart) {
         try {
+            quarantine.check(call);
             call.requireRoomInGroup();
             body.run(call);
         } catch (CommandException e) {

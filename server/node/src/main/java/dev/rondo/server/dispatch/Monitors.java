@@ -4,7 +4,6 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.Logger;
@@ -98,23 +97,8 @@ public final class Monitors {
     private static byte[][] forms() {
         byte[][] forms = new byte[256][];
         for (char c = 0; c < forms.length; c++) {
-            forms[c] = Ascii.bytes(formOf(c));
+            forms[c] = Ascii.bytes(Ascii.escaped(c));
         }
         return forms;
-    }
-
-    private static String formOf(char c) {
-        return switch (c) {
-            case '\\', '"' -> "\\" + c;
-            case '\n' -> "\\n";
-            case '\r' -> "\\r";
-            case '\t' -> "\\t";
-            case 7 -> "\\a";
-            case '\b' -> "\\b";
-            default ->
-                c >= ' ' && c <= '~'
-                        ? String.valueOf(c)
-                        : "\\x" + HexFormat.of().toHexDigits((byte) c);
-        };
     }
 }

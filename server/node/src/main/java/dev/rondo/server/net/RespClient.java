@@ -162,6 +162,11 @@ public final class RespClient implements AutoCloseable {
         replies.isBinary = true;
     }
 
+    /** As {@link #useBinaryReplies}, and also for the bulk strings in arrays. */
+    public void useBinaryElements() {
+        replies.hasBinaryElements = true;
+    }
+
     /** Without TLS there is no handshake to wait for. */
     private void awaitHandshake() throws IOException {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
@@ -257,6 +262,7 @@ public final class RespClient implements AutoCloseable {
     private static final class Replies extends SimpleChannelInboundHandler<RedisMessage> {
         final Queue<CompletableFuture<Object>> waiting = new ArrayDeque<>();
         volatile boolean isBinary;
+        volatile boolean hasBinaryElements;
         /** What has ended the connection. With TLS, that can be a refusal before the first command. */
         @Nullable Throwable failure;
 
@@ -275,7 +281,7 @@ public final class RespClient implements AutoCloseable {
             }
         }
 
-        private static @Nullable Object value(RedisMessage message) {
+        private @Nullable Object value(RedisMessage message) {
             if (message instanceof SimpleStringRedisMessage status) {
                 return status.content();
             }
@@ -287,7 +293,9 @@ public final class RespClient implements AutoCloseable {
             }
             if (message instanceof FullBulkStringRedisMessage bulk) {
                 ByteBuf content = bulk.content();
-                return bulk.isNull() ? null : content.toString(StandardCharsets.UTF_8);
+                return bulk.isNull()
+                        ? null
+                        : hasBinaryElements ? ByteBufUtil.getBytes(content) : content.toString(StandardCharsets.UTF_8);
             }
             if (message instanceof ArrayRedisMessage array) {
                 if (array.isNull()) {

@@ -5,9 +5,10 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.resp.Ascii;
 import java.util.function.Consumer;
 
-/** Commands with a bug on purpose. Each is TAPE.ADD for its client, but its replay appends a further 1000. */
+/** Commands with a bug on purpose. Two are TAPE.ADD for their client, but their replay appends a further 1000. */
 final class ReplayBugs {
     private ReplayBugs() {}
 
@@ -21,6 +22,17 @@ final class ReplayBugs {
     /** The replay of TAPE.DIFFER reports no failure. */
     static CommandSpec differing() {
         return buggy("tape.differ", call -> call.changed(call.write(call.argument(1))));
+    }
+
+    /** The effect of TAPE.MISNAME is an INCR. So it fails for most keys, also in a tool that does not know tapes. */
+    static CommandSpec misnaming() {
+        return command("tape.misname", 2)
+                .flags(Flag.WRITE)
+                .keys(1, 1, 1, "RW", "update")
+                .runs(call -> {
+                    call.propagate(Ascii.bytes("INCR"), call.argument(1));
+                    call.reply().ok();
+                });
     }
 
     private static CommandSpec buggy(String name, Consumer<Call> endOfReplay) {

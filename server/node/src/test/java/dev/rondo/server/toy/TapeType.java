@@ -55,7 +55,8 @@ public enum TapeType implements TypeDefinition<Tape> {
                         .keys(1, 1, 1, "RO", "access")
                         .runs(TapeType::sum),
                 ReplayBugs.throwing(),
-                ReplayBugs.differing());
+                ReplayBugs.differing(),
+                ReplayBugs.misnaming());
     }
 
     static void add(Call call) {

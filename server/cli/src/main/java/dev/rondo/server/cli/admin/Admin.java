@@ -22,6 +22,7 @@ public final class Admin {
         actions.addAll(SlotActions.all());
         actions.addAll(StopActions.all());
         actions.add(UpgradeAction.action());
+        actions.add(QuarantineAction.action());
         actions.addAll(LinkActions.all());
         return actions;
     }

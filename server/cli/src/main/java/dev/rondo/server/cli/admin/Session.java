@@ -48,6 +48,15 @@ final class Session implements AutoCloseable {
 
     /** Opens a connection to HOST:PORT, which the caller must close. */
     RespClient connect(String node) throws IOException {
+        return connect(node, true);
+    }
+
+    /** Opens a connection to the named node that a replica relays to its primary. The caller must close it. */
+    RespClient connectAsClient() throws IOException {
+        return connect(address, false);
+    }
+
+    private RespClient connect(String node, boolean isLocal) throws IOException {
         int colon = node.lastIndexOf(':');
         int port = colon < 1 ? -1 : port(node.substring(colon + 1));
         if (port < 0) {
@@ -55,7 +64,9 @@ final class Session implements AutoCloseable {
         }
         RespClient opened = RespClient.connect(node.substring(0, colon), port, TIMEOUT_MS, tls);
         try {
-            stayLocal(opened);
+            if (isLocal) {
+                stayLocal(opened);
+            }
             if (password != null) {
                 opened.command("AUTH", user, password);
             }

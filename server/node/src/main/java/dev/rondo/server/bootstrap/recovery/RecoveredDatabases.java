@@ -31,6 +31,7 @@ import java.util.Map;
 final class RecoveredDatabases implements RecoveredKeys {
     private final CommandTable commands = loggedCommands();
     private final List<Path> unreadable = new ArrayList<>();
+    private final Salvage salvage = new Salvage();
     private final boolean hasQuorum;
     private Databases databases = emptyDatabases();
 
@@ -65,7 +66,8 @@ final class RecoveredDatabases implements RecoveredKeys {
             if (checkpoint != null) {
                 FileFormat.RAFT_CHECKPOINT.checkVersion(checkpoint);
             }
-            ReplicatedState.recover(databases, commands, checkpoint, copy.records());
+            ReplicatedState.recover(databases, commands, Salvage.quarantineOf(databases), checkpoint, copy.records());
+            salvage.release(databases);
             return true;
         } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {
             throw e; // the file is not damaged
@@ -103,6 +105,7 @@ final class RecoveredDatabases implements RecoveredKeys {
                 none,
                 hasQuorum ? none : SlotRanges.all(),
                 List.copyOf(unreadable),
+                salvage.findings(),
                 0,
                 none,
                 databases.isInFullSync());

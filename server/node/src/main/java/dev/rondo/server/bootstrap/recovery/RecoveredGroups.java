@@ -5,9 +5,12 @@ import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.transaction.TransactionRecovery;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.dispatch.Replayer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
@@ -43,6 +46,8 @@ final class RecoveredGroups implements RecoveredKeys {
 
     private Databases databases;
     private Replayer replayer;
+    private Quarantine quarantine;
+    private final Salvage salvage = new Salvage();
     private final CommandTable commands = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
     private final TransactionRecovery transactions = new TransactionRecovery(this::replay);
     private final SlotChangeCodec changes = new SlotChangeCodec(transactions::apply, AllTypes.TYPES);
@@ -64,11 +69,22 @@ final class RecoveredGroups implements RecoveredKeys {
 
     private void startEmpty() {
         databases = Databases.sharded(1, AllTypes.TYPES);
+        quarantine = Salvage.quarantineOf(databases);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
     }
 
-    private boolean replay(Slot slot, long version, long atMs, byte[][] command) {
-        return replayer.apply(slot, version, atMs, command);
+    /** An effect that fails costs only its keys, and those that are computed from them. */
+    private boolean replay(Slot slot, long version, long atMs, byte[][] effect) {
+        byte[][] command = DatabaseEffects.commandOf(effect);
+        int database = DatabaseEffects.databaseOf(effect);
+        CommandSpec spec = commands.named(command);
+        if (spec == null) {
+            return replayer.apply(slot, version, atMs, effect);
+        }
+        if (quarantine.blocks(database, spec, command) || !replayer.apply(slot, version, atMs, effect)) {
+            quarantine.isolate(database, spec, command, spec.fullName() + " can't be replayed", true);
+        }
+        return true;
     }
 
     private void choose(int group, List<StoredGroup> all) throws IOException {
@@ -126,10 +142,9 @@ final class RecoveredGroups implements RecoveredKeys {
         StoredGroup copy = chosen.get(group);
         if (copy != null) {
             copy.load(databases, changes, nowMs);
-            forEachSlot(group, slot -> {
-                transactions.settle(slot, nowMs);
-                keys += slot.size();
-            });
+            forEachSlot(group, slot -> transactions.settle(slot, nowMs));
+            salvage.release(databases);
+            forEachSlot(group, slot -> keys += slot.size());
         }
         sink.accept(SlotGroups.slots(databases.get(0), group));
         unload(group);
@@ -168,6 +183,7 @@ final class RecoveredGroups implements RecoveredKeys {
                 missing,
                 withoutQuorum,
                 List.copyOf(unreadable),
+                salvage.findings(),
                 transactions.completed(),
                 transactions.undecidedSlots(),
                 false);

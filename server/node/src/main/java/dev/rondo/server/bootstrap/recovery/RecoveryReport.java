@@ -16,6 +16,7 @@ import java.util.List;
  * @param missing the slots that no folder has
  * @param withoutQuorum the slots for which the lost nodes were a quorum by themselves
  * @param unreadable the checkpoints that were passed over
+ * @param damagedKeys a sentence for each key with writes that could not be replayed
  * @param undecided the slots that a transaction had reserved, without a decision to change them
  * @param isInFullSync whether REPLICAOF had loaded only a part of the keys of its source
  */
@@ -27,6 +28,7 @@ public record RecoveryReport(
         BitSet missing,
         BitSet withoutQuorum,
         List<Path> unreadable,
+        List<String> damagedKeys,
         int completedTransactions,
         BitSet undecided,
         boolean isInFullSync) {
@@ -35,6 +37,8 @@ public record RecoveryReport(
     public List<String> findings() {
         List<String> lines = new ArrayList<>();
         unreadable.forEach(file -> lines.add(file + " is damaged or missing, and was not used."));
+        lines.addAll(damagedKeys);
+        String none = damagedKeys.isEmpty() ? "No" : "No other";
         if (isInFullSync) {
             lines.add("Keys are missing: the group stopped during a full sync of REPLICAOF. Copy its source again.");
             return lines;
@@ -42,7 +46,7 @@ public record RecoveryReport(
         if (form == Form.REPLICATED) {
             lines.add(
                     withoutQuorum.isEmpty()
-                            ? "No write is missing that a majority had on disk, unless a folder is an older copy."
+                            ? none + " write is missing that a majority had on disk, unless a folder is an older copy."
                             : "The writes are missing that only the lost nodes had, acknowledged or not.");
             return lines;
         }
@@ -53,7 +57,7 @@ public record RecoveryReport(
             lines.add(completedTransactions + " decided transactions over several slots were completed.");
         }
         if (missing.isEmpty() && withoutQuorum.isEmpty()) {
-            lines.add("No acknowledged write is missing, unless a folder is an older copy.");
+            lines.add(none + " acknowledged write is missing, unless a folder is an older copy.");
             return lines;
         }
         if (!missing.isEmpty()) {

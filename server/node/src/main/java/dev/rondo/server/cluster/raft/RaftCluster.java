@@ -643,7 +643,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 }
                 case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
                 case CHECKPOINT_PART -> transfers.received(from, body.get());
-                case TRANSACTION, ROLLBACK -> data.received(from, body.get());
+                case TRANSACTION, REPAIR -> data.received(from, body.get());
                 case RETIRING -> peerTable.retires(PeerTable.number(from));
             }
         } catch (IOException | RuntimeException e) {

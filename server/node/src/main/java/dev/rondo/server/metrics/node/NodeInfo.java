@@ -396,6 +396,9 @@ public final class NodeInfo {
                 .field("expired_keys", stats.sum(shard -> shard.expired))
                 .field("expired_time_cap_reached_count", expiryCutShort.sum())
                 .field("expire_cycle_cpu_milliseconds", TimeUnit.NANOSECONDS.toMillis(expiryNs.sum()))
+                .field(
+                        "quarantined_keys",
+                        node.get().databases().memory().quarantined().keys())
                 .field("evicted_keys", stats.sum(shard -> shard.evicted))
                 .field("evicted_clients", network.clientsEvicted.sum())
                 .field("total_eviction_exceeded_time", memory.exceededInAllMs())

@@ -154,7 +154,11 @@ public final class NodeMetrics {
                 .counter("rondo_keyspace_hits", "Keys that were read and found", sum(shard -> shard.hits))
                 .counter("rondo_keyspace_misses", "Keys that were read and not found", sum(shard -> shard.misses))
                 .counter("rondo_keys_expired", "Keys that have expired", sum(shard -> shard.expired))
-                .counter("rondo_keys_evicted", "Keys that had to go because of maxmemory", sum(shard -> shard.evicted));
+                .counter("rondo_keys_evicted", "Keys that had to go because of maxmemory", sum(shard -> shard.evicted))
+                .gauge(
+                        "rondo_keys_quarantined",
+                        "Keys with a write that could not be replayed",
+                        node.databases().memory().quarantined().keys());
     }
 
     private long sum(ToLongFunction<CommandStats.Shard> counter) {

@@ -44,7 +44,7 @@ final class LargeCopy implements EncodedKeys.Copy, CopyOnWriteView.OfValue {
             if (!hasMoreParts) {
                 return false;
             }
-            Slot slot = SlotSnapshot.lock(() -> home);
+            Slot slot = CopyOnWriteView.lock(() -> home);
             try {
                 hasMoreParts = members.takePart();
             } finally {
@@ -56,7 +56,7 @@ final class LargeCopy implements EncodedKeys.Copy, CopyOnWriteView.OfValue {
 
     @Override
     public void release() {
-        Slot slot = SlotSnapshot.lock(() -> home);
+        Slot slot = CopyOnWriteView.lock(() -> home);
         try {
             value.unobserve(this);
             slot.detach(this);

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -256,18 +255,6 @@ final class SlotSnapshot implements CopyOnWriteView {
     }
 
     private Slot lock() {
-        return lock(() -> home);
-    }
-
-    /** Locks and returns the slot that shows a snapshot. Until then, a client can move the snapshot to another slot. */
-    static Slot lock(Supplier<Slot> home) {
-        while (true) {
-            Slot slot = home.get();
-            slot.lock();
-            if (slot == home.get()) {
-                return slot;
-            }
-            slot.unlock();
-        }
+        return CopyOnWriteView.lock(() -> home);
     }
 }

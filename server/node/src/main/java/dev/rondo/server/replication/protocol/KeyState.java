@@ -114,6 +114,11 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
         }
     }
 
+    /** Sets a key of a locked slot outside any write. A null value removes it. */
+    public static void put(Slot slot, byte[] key, @Nullable Object value, long expireAtMs) {
+        new KeyState(key, slot.position().lastVersion(), expireAtMs, value, false).applyTo(slot);
+    }
+
     /** Makes this the state of the key in a locked slot. */
     public void applyTo(Slot slot) {
         if (isFlush) {

@@ -1,6 +1,9 @@
 package dev.rondo.server.types.generic;
 
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Errors;
+import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringValue;
@@ -82,6 +85,9 @@ final class SortPattern {
         Entry entry = call.read(key(of));
         if (entry == null) {
             return null;
+        }
+        if (entry.unpacked() instanceof QuarantinedValue) {
+            throw new CommandException(Errors.QUARANTINED);
         }
         if (nameEnd < pattern.length) {
             return entry.value() instanceof HashValue hash ? field(call, hash) : null;

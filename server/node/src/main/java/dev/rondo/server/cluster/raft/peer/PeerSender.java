@@ -19,8 +19,8 @@ public interface PeerSender {
         TRANSACTION,
         /** Says that the sender leaves the cluster for good. */
         RETIRING,
-        /** A former primary of a replicated server takes back the writes that were not committed. */
-        ROLLBACK;
+        /** A replica of a replicated server asks its primary for the values of some keys. */
+        REPAIR;
 
         private static final Kind[] ALL = values();
 

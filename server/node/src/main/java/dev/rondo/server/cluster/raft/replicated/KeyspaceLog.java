@@ -13,7 +13,6 @@ import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.scripting.ScriptCache;
 import java.util.ArrayDeque;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Set;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Puts the changes of all databases into one order, and knows how this node's keys differ from the log.
  *
  * <p>A change is appended under the locks of all its slots. So conflicting changes have the order of their locks. A
- * change that does not stay in the log makes its keys <em>dirty</em>, until {@link Rollback} has replaced them. A dirty
+ * change that does not stay in the log makes its keys <em>dirty</em>, until a repair has replaced them. A dirty
  * key is a name, and stands for that name in all databases.
  *
  * <p>Thread-safe. The monitor is taken after the locks of slots.
@@ -40,8 +39,8 @@ final class KeyspaceLog implements ScriptCache.Listener {
     private static final long MAX_RECORD_BYTES = 2 * MAX_REQUEST_BYTES;
 
     private static final int MAX_DIRTY_KEYS = 500_000;
-    /** Stands for {@link Databases#source} among the dirty keys. Each rollback fetches the source too. */
-    private static final Key SOURCE = new Key(new byte[0]);
+    /** Stands for {@link Databases#source} among the dirty keys. Each repair fetches the source too. */
+    static final Key SOURCE = new Key(new byte[0]);
 
     private static final Logger log = LoggerFactory.getLogger(KeyspaceLog.class);
 
@@ -165,8 +164,15 @@ final class KeyspaceLog implements ScriptCache.Listener {
         return proposal;
     }
 
+    /** Appends a record, unless its term is over. */
+    synchronized void append(LeaderTerm ofRecord, byte[] record) {
+        if (term == ofRecord) {
+            append(record);
+        }
+    }
+
     /** Appends a record. Returns null if this node is not the primary. */
-    synchronized @Nullable Proposal append(byte[] record) {
+    private synchronized @Nullable Proposal append(byte[] record) {
         LeaderTerm serving = term;
         if (serving == null) {
             return null;
@@ -229,17 +235,18 @@ final class KeyspaceLog implements ScriptCache.Listener {
 
     // ---- changes that are not in the log ----
 
-    /** Goes back to the last committed record, and makes the keys of all later ones dirty. Returns their number. */
+    /** Goes back to the last committed record, and makes the keys of all later writes dirty. Returns their number. */
     synchronized int dropTail() {
         trimTail();
-        int records = tail.size();
-        offset -= records;
+        int writes = 0;
+        offset -= tail.size();
         for (byte[] record = tail.poll(); record != null; record = tail.poll()) {
             if (LogRecord.decode(record) instanceof LogRecord.Unit unit) {
+                writes++;
                 unit.effects().forEach(effect -> markDirty(effect.command()));
             }
         }
-        return records;
+        return writes;
     }
 
     private synchronized void markDirty(Effects effects) {
@@ -271,8 +278,8 @@ final class KeyspaceLog implements ScriptCache.Listener {
         return Collections.unmodifiableSet(dirtyKeys);
     }
 
-    synchronized void markClean(Collection<Key> keys) {
-        keys.forEach(dirtyKeys::remove);
+    synchronized void markClean(Key key) {
+        dirtyKeys.remove(key);
         publishRole();
     }
 

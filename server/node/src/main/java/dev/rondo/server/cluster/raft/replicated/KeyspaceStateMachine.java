@@ -2,7 +2,6 @@ package dev.rondo.server.cluster.raft.replicated;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.MemberId;
-import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.node.Checkpoint;
 import dev.rondo.raft.node.LeaderTerm;
@@ -17,10 +16,12 @@ import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,19 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps all databases equal to the log of the one Raft group. The raft thread takes no lock of a slot here. All work on
- * keys runs in the background, while no script runs.
+ * keys runs in the background, and changes them only while no script runs.
  */
 final class KeyspaceStateMachine implements StateMachine {
     static final int GROUP = 0;
 
     /** A node is behind when one batch of records has taken this many ticks, which is about a second. */
     private static final int MAX_BUSY_TICKS = 10;
+
+    /** For so many ticks, a leader that needs a repair looks for a node that needs none. */
+    private static final int MAX_DECLINING_TICKS = 20;
+
+    /** A successor must have said within this time that it is ready. */
+    private static final long MAX_HEARTBEAT_AGE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final Logger logger = LoggerFactory.getLogger(KeyspaceStateMachine.class);
 
@@ -45,7 +52,6 @@ final class KeyspaceStateMachine implements StateMachine {
     private final ScriptLanes scripts;
     private final Watchdog watchdog;
     private final Runnable progress;
-    private final AtomicBoolean isAnswering = new AtomicBoolean();
     private final LongAdder droppedRecords = new LongAdder();
     private final LongAdder loads = new LongAdder();
     /** The state has at least the entries up to this index. Used only between scripts. */
@@ -59,8 +65,8 @@ final class KeyspaceStateMachine implements StateMachine {
     private CompletableFuture<?> lastRestore = lastTask;
     private @Nullable MemberId leader;
     private int busyTicks;
-    private boolean leadsWithDirtyKeys;
-    private boolean hasDeclined; // since the keys were last clean
+    private @Nullable LeaderTerm unservedTerm; // in which this node leads, but needs a repair
+    private int decliningTicks; // since it last needed none
     private boolean awaitsReload;
 
     /** @param progress wakes the replies that wait */
@@ -107,16 +113,29 @@ final class KeyspaceStateMachine implements StateMachine {
 
     @Override
     public CompletableFuture<?> apply(int group, Iterable<byte[]> records) {
-        return change(parts.replayer(), () -> {
-            for (byte[] record : records) {
-                watchdog.beginWork();
-                try {
-                    state.apply(record);
-                } finally {
-                    watchdog.endWork();
+        return inOrder(parts.replayer(), () -> {
+            Iterator<byte[]> rest = records.iterator();
+            while (rest.hasNext()) {
+                byte[] record = rest.next();
+                if (record[0] == LogRecord.DIGESTS) { // they change no key, so they are no reason to kill a script
+                    applyOne(record);
+                } else {
+                    aheadOfScripts(() -> {
+                        applyOne(record);
+                        rest.forEachRemaining(this::applyOne);
+                    });
                 }
             }
         });
+    }
+
+    private void applyOne(byte[] record) {
+        watchdog.beginWork();
+        try {
+            state.apply(record);
+        } finally {
+            watchdog.endWork();
+        }
     }
 
     @Override
@@ -131,17 +150,20 @@ final class KeyspaceStateMachine implements StateMachine {
     }
 
     private CompletableFuture<?> change(Executor executor, Runnable task) {
-        lastTask = lastTask.handle((done, failure) -> true)
-                .thenRunAsync(
-                        () -> {
-                            try {
-                                scripts.aheadOfScripts(task);
-                            } catch (InterruptedException e) {
-                                throw interrupted(e);
-                            }
-                        },
-                        executor);
+        return inOrder(executor, () -> aheadOfScripts(task));
+    }
+
+    private CompletableFuture<?> inOrder(Executor executor, Runnable task) {
+        lastTask = lastTask.handle((done, failure) -> true).thenRunAsync(task, executor);
         return lastTask;
+    }
+
+    private void aheadOfScripts(Runnable task) {
+        try {
+            scripts.aheadOfScripts(task);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
     }
 
     private void betweenScripts(Runnable task) {
@@ -164,9 +186,16 @@ final class KeyspaceStateMachine implements StateMachine {
         leader = null;
         parts.clock().leads();
         replayed(group);
-        leadsWithDirtyKeys = !log.lead(term);
-        if (!leadsWithDirtyKeys) {
-            parts.served().begin(group, term);
+        unservedTerm = term;
+        if (!state.repair().isNeeded()) {
+            serve(term);
+        }
+    }
+
+    private void serve(LeaderTerm term) {
+        if (log.lead(term)) {
+            unservedTerm = null;
+            parts.served().begin(GROUP, term);
             parts.listener().leaderChanged();
         }
     }
@@ -174,63 +203,62 @@ final class KeyspaceStateMachine implements StateMachine {
     @Override
     public void follows(int group, long term, @Nullable MemberId newLeader) {
         leader = newLeader;
-        leadsWithDirtyKeys = false;
+        unservedTerm = null;
         parts.served().end(group);
         log.follow();
         parts.listener().leaderChanged();
     }
 
-    /** Brings keys that are not clean a step further. Must be called several times a second, on the raft thread. */
+    /** Brings a repair a step further. Must be called several times a second, on the raft thread. */
     void tick(RaftNode node) {
         busyTicks = lastTask == taskAtTick && !lastTask.isDone() ? busyTicks + 1 : 0;
         isBehind = busyTicks >= MAX_BUSY_TICKS;
         taskAtTick = lastTask;
-        if (log.isClean()) {
-            hasDeclined = false;
-            log.trimTail();
-        } else if (log.contents() == KeyspaceLog.Contents.INVALID) {
+        log.trimTail();
+        RepairReceiver repair = state.repair();
+        if (log.contents() == KeyspaceLog.Contents.INVALID) {
             if (!awaitsReload && lastRestore.isDone()) {
                 awaitsReload = true;
                 node.reload(GROUP);
             }
-        } else if (leadsWithDirtyKeys) {
-            decline(node);
-        } else if (leader != null && !log.dirtyKeys().isEmpty()) {
+        } else if (repair.isReceiving()) {
+            if ((repair.tick() || unservedTerm != null)
+                    && lastTask.isDone()
+                    && !parts.databases().isReplaying()) {
+                change(parts.replayer(), this::endRepair);
+            }
+        } else if (unservedTerm != null) {
+            decline(node, unservedTerm);
+        } else if (!repair.isNeeded()) {
+            decliningTicks = 0;
+        } else if (leader != null && !parts.databases().isReplaying()) {
             NodeId primary = parts.peers().node(leader);
             if (primary != null) {
-                parts.sender()
-                        .send(
-                                primary,
-                                PeerSender.Kind.ROLLBACK,
-                                state.rollback().request());
+                parts.sender().send(primary, PeerSender.Kind.REPAIR, repair.request());
             }
         }
     }
 
-    /** Lets another node lead, so that this one can fetch its dirty keys. It tries once, since all may have some. */
-    private void decline(RaftNode node) {
-        if (hasDeclined) {
+    private void endRepair() {
+        if (!Guard.run(logger, "The writes that have waited for a repair can't be applied", state.repair()::end)) {
+            log.invalidate("it lacks some writes");
+        }
+    }
+
+    /**
+     * Lets a node lead that can repair this one. If there is none, the checkpoint brings dirty keys back. Nothing
+     * brings the values of quarantined keys back, so this node then serves without them.
+     */
+    private void decline(RaftNode node, LeaderTerm term) {
+        if (decliningTicks++ < MAX_DECLINING_TICKS) {
+            List<MemberId> ready = parts.peers().loaded(GROUP, MAX_HEARTBEAT_AGE_NS);
+            if (!ready.isEmpty()) {
+                node.transfer(GROUP, ready.get(decliningTicks % ready.size()));
+            }
+        } else if (log.isClean()) {
+            serve(term);
+        } else {
             log.invalidate("no other node can become the primary and help it roll back");
-            return;
-        }
-        hasDeclined = true;
-        node.<@Nullable MemberId>execute(GROUP, RaftGroup::readySuccessor).thenAccept(successor -> {
-            if (successor != null) {
-                node.transfer(GROUP, successor);
-            }
-        });
-    }
-
-    /** Takes the request of a node that rolls back, on any thread. That node repeats a request that is dropped. */
-    void rollbackRequested(byte[] request) {
-        if (log.term() != null && !isAnswering.getAndSet(true)) {
-            parts.replayer().execute(() -> {
-                Guard.run(
-                        logger,
-                        "The keys for a rollback can't be sent",
-                        () -> betweenScripts(() -> state.rollback().answer(request)));
-                isAnswering.set(false);
-            });
         }
     }
 
@@ -275,7 +303,10 @@ final class KeyspaceStateMachine implements StateMachine {
 
     /** Whether this node could serve without delay. */
     boolean isReady() {
-        return log.isClean() && !isBehind && !parts.databases().isReplaying();
+        return log.isClean()
+                && !state.repair().isNeeded()
+                && !isBehind
+                && !parts.databases().isReplaying();
     }
 
     /** The number of records that this node has made as the primary, and rolled back. */

@@ -17,6 +17,7 @@ import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
@@ -47,6 +48,8 @@ public final class ReplicatedData implements GroupData {
 
     private final GroupParts parts;
     private final NodeOptions options;
+    private final ReplicatedState state;
+    private final PrimaryChores chores;
     private final KeyspaceLog log;
     private final ReplicatedCommits commits;
     private final KeyspaceStateMachine machine;
@@ -67,8 +70,13 @@ public final class ReplicatedData implements GroupData {
     public ReplicatedData(GroupParts parts, Commands commands, CommitRules rules, NodeOptions options) {
         this.parts = parts;
         this.options = options;
-        ReplicatedState state =
-                new ReplicatedState(parts.databases(), commands.table, commands.stats, commands.scripts.cache());
+        this.state = new ReplicatedState(
+                parts.databases(),
+                commands.table,
+                commands.stats,
+                commands.scripts.cache(),
+                new Quarantine(parts.databases()));
+        this.chores = new PrimaryChores(parts, state, commands.scripts);
         this.log = state.log();
         this.commits = new ReplicatedCommits(
                 log,
@@ -90,6 +98,10 @@ public final class ReplicatedData implements GroupData {
                     default -> throw new IllegalArgumentException(commitMode);
                 };
         return NodeOptions.ofOneGroup(acknowledgement, Runtime.getRuntime().maxMemory());
+    }
+
+    ReplicatedState state() {
+        return state;
     }
 
     /** The Raft term in which this node is the primary; 0 if it is not. */
@@ -141,6 +153,7 @@ public final class ReplicatedData implements GroupData {
     @Override
     public void tick(RaftNode node, IntPredicate awaitsVoter) {
         node.later(() -> machine.tick(node));
+        chores.tick();
         node.logBytes().thenAccept(sizes -> parts.databases().memory().logBytes(sizes[GROUP]));
         GroupStore.Size size = node.storedLog();
         long times = Math.max(size.bytes() / Math.max(MIN_LOG_BYTES, bytes(GROUP)), size.entries() / MAX_LOG_ENTRIES);
@@ -154,7 +167,7 @@ public final class ReplicatedData implements GroupData {
 
     @Override
     public void received(NodeId from, byte[] body) {
-        machine.rollbackRequested(body);
+        chores.repairRequested(from, body);
     }
 
     @Override
@@ -177,6 +190,11 @@ public final class ReplicatedData implements GroupData {
         text.field("raft_writes_rolled_back", machine.droppedRecords());
         text.field("raft_keys_to_roll_back", log.dirtyKeys().size());
         text.field("raft_checkpoints_loaded", machine.loads());
+        text.field("raft_writes_not_replayed", state.suspects().failedRecords());
+        text.field("raft_scrub_passes", state.scrub().passes());
+        text.field("raft_scrub_differences", state.suspects().differences());
+        text.field("raft_keys_to_repair", state.suspects().names().size());
+        text.field("raft_keys_repaired", state.suspects().repairedKeys());
     }
 
     @Override
@@ -190,6 +208,22 @@ public final class ReplicatedData implements GroupData {
                         "Keys that it must still fetch from the new primary",
                         log.dirtyKeys().size())
                 .counter("rondo_raft_checkpoints_loaded", "Times that this node loaded all keys", machine.loads());
+        SuspectKeys suspects = state.suspects();
+        metrics.counter(
+                        "rondo_raft_writes_not_replayed",
+                        "Writes of the log that failed here",
+                        suspects.failedRecords())
+                .counter(
+                        "rondo_raft_scrub_passes",
+                        "Comparisons of all keys, as the primary",
+                        state.scrub().passes())
+                .counter(
+                        "rondo_raft_scrub_differences", "Keys that differed from the primary's", suspects.differences())
+                .gauge(
+                        "rondo_raft_keys_to_repair",
+                        "Keys that may differ from the primary's",
+                        suspects.names().size())
+                .counter("rondo_raft_keys_repaired", "Keys that a repair has replaced", suspects.repairedKeys());
     }
 
     @Override

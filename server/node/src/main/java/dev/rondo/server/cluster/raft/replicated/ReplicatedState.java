@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.dispatch.Quarantine;
+import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -13,7 +15,6 @@ import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.scripting.ScriptException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,33 +50,55 @@ public final class ReplicatedState {
     private final ScriptCache scripts;
     private final KeyspaceLog log;
     private final UnitApplier units;
-    private final Rollback rollback;
+    private final SuspectKeys suspects;
+    private final RepairReceiver repair;
+    private final Scrub scrub;
 
-    ReplicatedState(Databases databases, Supplier<CommandTable> commands, CommandStats stats, ScriptCache scripts) {
+    ReplicatedState(
+            Databases databases,
+            Supplier<CommandTable> commands,
+            CommandStats stats,
+            ScriptCache scripts,
+            Quarantine quarantine) {
         this.databases = databases;
         this.scripts = scripts;
         this.log = new KeyspaceLog(databases, commands);
-        this.units = new UnitApplier(databases, commands, stats, log);
-        this.rollback = new Rollback(databases, log, new SecureRandom().nextLong());
+        this.units = new UnitApplier(databases, commands, stats, log, quarantine);
+        this.suspects = new SuspectKeys(databases);
+        this.repair = new RepairReceiver(databases, log, suspects, this::applyUnit);
+        this.scrub = new Scrub(databases, log, suspects);
         scripts.listener(log);
     }
 
     /** Fills databases from the files of a node that does not run. {@code checkpoint} is null if it has none. */
     public static void recover(
-            Databases databases, CommandTable commands, @Nullable Path checkpoint, Iterable<byte[]> records)
+            Databases databases,
+            CommandTable commands,
+            Quarantine quarantine,
+            @Nullable Path checkpoint,
+            Iterable<byte[]> records)
             throws IOException {
-        ReplicatedState state =
-                new ReplicatedState(databases, () -> commands, new CommandStats(commands.size()), new ScriptCache());
+        ReplicatedState state = new ReplicatedState(
+                databases, () -> commands, new CommandStats(commands.size()), new ScriptCache(), quarantine);
         state.load(checkpoint, System.currentTimeMillis());
         records.forEach(state::apply);
+        state.repair.end();
     }
 
     KeyspaceLog log() {
         return log;
     }
 
-    Rollback rollback() {
-        return rollback;
+    SuspectKeys suspects() {
+        return suspects;
+    }
+
+    RepairReceiver repair() {
+        return repair;
+    }
+
+    Scrub scrub() {
+        return scrub;
     }
 
     /** Applies a committed record, unless the state has it already. */
@@ -89,15 +112,30 @@ public final class ReplicatedState {
         }
         LogRecord record = LogRecord.decode(bytes);
         if (record instanceof LogRecord.Unit unit) {
-            units.apply(unit);
-        } else if (record instanceof LogRecord.KeyStates states) {
-            rollback.apply(states);
+            if (!repair.holds(bytes)) {
+                applyUnit(unit);
+            }
+        } else if (record instanceof LogRecord.Repair header) {
+            repair.begin(header);
+        } else if (record instanceof LogRecord.Pieces pieces) {
+            repair.add(pieces);
+        } else if (record instanceof LogRecord.Digests digests) {
+            if (!repair.isReceiving()) {
+                Guard.run(logger, "Keys can't be compared with those of the primary", () -> scrub.compare(digests));
+            }
         } else if (record instanceof LogRecord.Script script) {
             define(script.body());
         } else {
             scripts.flushEvaluated();
         }
         log.applied(offset);
+    }
+
+    private void applyUnit(LogRecord.Unit unit) {
+        UnitApplier.Damage damage = units.apply(unit);
+        if (damage != null) {
+            suspects.add(damage);
+        }
     }
 
     private void define(byte[] body) {
@@ -108,11 +146,11 @@ public final class ReplicatedState {
         }
     }
 
-    /** Takes the content of a checkpoint. Returns null if the keys are not clean. */
+    /** Takes the content of a checkpoint. Returns null if keys are dirty, or if a repair holds writes back. */
     @Nullable Cut cut() {
         Map<String, byte[]> facts = new LinkedHashMap<>();
         KeyspaceFile keys = new KeyspaceFile(databases, () -> {
-            if (log.isClean()) {
+            if (log.isClean() && !repair.isReceiving()) {
                 facts.put(OFFSET, Ascii.decimal(log.offset()));
                 facts.put(SOURCE, Ascii.bytes(databases.source()));
                 List<byte[]> bodies = scripts.evaluatedBodies();
@@ -144,13 +182,14 @@ public final class ReplicatedState {
         for (int i = 0; facts.apply(SCRIPT + i) != null; i++) {
             define(Ascii.bytes(requireNonNull(facts.apply(SCRIPT + i))));
         }
+        suspects.reset();
         log.loaded(Long.parseLong(Objects.requireNonNullElse(facts.apply(OFFSET), "0")));
     }
 
     /** Removes everything. Clients get the error LOADING from now on. */
     void clear() {
         log.reset();
-        rollback.reset();
+        repair.reset();
         for (Keyspace keyspace : databases.existing()) {
             for (Slot slot : keyspace.slots()) {
                 slot.lock();
@@ -161,6 +200,7 @@ public final class ReplicatedState {
                 }
             }
         }
+        suspects.reset();
         databases.tracking().flushed(null);
         databases.source("");
         scripts.flushEvaluated();

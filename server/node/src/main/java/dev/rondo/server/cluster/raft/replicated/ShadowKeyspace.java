@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
@@ -60,7 +61,7 @@ public final class ShadowKeyspace {
             this.commands = commands;
             KeyspaceLog log = new KeyspaceLog(shadow, commands);
             log.loaded(0);
-            this.applier = new UnitApplier(shadow, commands, new CommandStats(0), log);
+            this.applier = new UnitApplier(shadow, commands, new CommandStats(0), log, new Quarantine(shadow));
         }
 
         @Override
@@ -69,7 +70,10 @@ public final class ShadowKeyspace {
                 try {
                     check(!effects.isIncomplete(), "a fault has aborted a command");
                     LogRecord.Unit unit = (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, nowMs));
-                    applier.apply(unit);
+                    UnitApplier.Damage damage = applier.apply(unit);
+                    if (damage != null) {
+                        throw new AssertionError(damage.failure());
+                    }
                     for (LogRecord.Effect effect : unit.effects()) {
                         compareKeys(effect);
                     }

@@ -1,47 +1,68 @@
 package dev.rondo.server.cluster.raft.replicated;
 
-import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.dispatch.EffectRunner;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the effects of a unit under the locks of all their slots. So a reader sees all of them or none. Used by one
  * thread at a time, while no script runs.
  *
  * <p>FLUSHDB and SWAPDB lock only slots that have keys or get some, and change only locked slots. A request that ends
- * after its term can fill another slot meanwhile. Locking it out of order could deadlock, and {@link Rollback} replaces
+ * after its term can fill another slot meanwhile. Locking it out of order could deadlock, and a repair replaces
  * its keys anyway.
  */
 final class UnitApplier {
+    /**
+     * The keys that a unit has quarantined.
+     *
+     * @param failure the first error; null if effects were only skipped, because they use quarantined keys
+     */
+    record Damage(@Nullable String failure, List<byte[]> keys) {}
+
+    private static final byte[][] NO_KEYS = {};
+
     private final Databases databases;
     private final Supplier<CommandTable> commands;
     private final KeyspaceLog log;
     private final EffectRunner runner;
+    private final Quarantine quarantine;
+    private final List<byte[]> isolated = new ArrayList<>(); // by the present unit
     private final SlotLocks locks = new SlotLocks();
     private final BitSet swappedDatabases = new BitSet(); // by the present unit
 
-    UnitApplier(Databases databases, Supplier<CommandTable> commands, CommandStats stats, KeyspaceLog log) {
+    UnitApplier(
+            Databases databases,
+            Supplier<CommandTable> commands,
+            CommandStats stats,
+            KeyspaceLog log,
+            Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.databases = databases;
         this.commands = commands;
         this.log = log;
         this.runner = new EffectRunner(databases, stats.newShard(false));
     }
 
-    /** @throws IllegalStateException if an effect fails, since this node would then differ from the primary */
-    void apply(LogRecord.Unit unit) {
+    /** Returns null if the unit has quarantined nothing. If an effect fails, it quarantines all keys that it writes. */
+    @Nullable Damage apply(LogRecord.Unit unit) {
         locks.clear();
         swappedDatabases.clear();
         unit.effects().forEach(this::addSlots);
@@ -50,16 +71,47 @@ final class UnitApplier {
         }
         locks.lock();
         try {
+            String failure = null;
             for (LogRecord.Effect effect : unit.effects()) {
-                if (log.isClean() || !dependsOnDirtyKeys(effect.command())) {
-                    run(effect, unit.nowMs());
-                } else {
-                    log.markDirty(effect.command());
-                }
+                String error = runOrSkip(effect, unit.nowMs());
+                failure = failure == null ? error : failure;
             }
+            for (int i = 0; failure != null && i < unit.effects().size(); i++) {
+                isolate(unit.effects().get(i), failure, false);
+            }
+            return failure == null && isolated.isEmpty() ? null : new Damage(failure, List.copyOf(isolated));
         } finally {
+            isolated.clear();
             locks.unlock();
         }
+    }
+
+    /** Returns the error if the effect has run and failed. */
+    private @Nullable String runOrSkip(LogRecord.Effect effect, long nowMs) {
+        CommandSpec spec = specOf(effect.command());
+        if (!log.isClean() && dependsOnDirtyKeys(effect.command())) {
+            log.markDirty(effect.command());
+            return null;
+        }
+        if (quarantine.blocks(effect.database(), spec, effect.command())) {
+            isolate(effect, spec.fullName() + " needs another quarantined key", true);
+            return null;
+        }
+        String error = run(spec, effect, nowMs);
+        if (error == null) {
+            return null;
+        }
+        String failure = spec.fullName() + " fails with " + error;
+        isolate(effect, failure, true);
+        if (!spec.hasKeys()) {
+            isolated.add(KeyspaceLog.SOURCE.bytes());
+        }
+        return failure;
+    }
+
+    private void isolate(LogRecord.Effect effect, String reason, boolean isSkipped) {
+        isolated.addAll(
+                quarantine.isolate(effect.database(), specOf(effect.command()), effect.command(), reason, isSkipped));
     }
 
     private void addSlots(LogRecord.Effect effect) {
@@ -75,7 +127,7 @@ final class UnitApplier {
             int other = spec.hasOtherDatabase() ? spec.otherDatabase(command) : -1;
             locks.add(
                     database(effect.database()),
-                    requireNonNull(spec.keys(command)),
+                    requireNonNullElse(spec.keys(command), NO_KEYS),
                     other < 0 ? null : database(other));
         }
     }
@@ -113,8 +165,7 @@ final class UnitApplier {
                 || log.contents() == KeyspaceLog.Contents.INVALID;
     }
 
-    private void run(LogRecord.Effect effect, long nowMs) {
-        CommandSpec spec = specOf(effect.command());
+    private @Nullable String run(CommandSpec spec, LogRecord.Effect effect, long nowMs) {
         Keyspace keyspace = database(effect.database());
         byte[][] command = effect.command();
         switch (spec.fullName()) {
@@ -123,15 +174,11 @@ final class UnitApplier {
                 Keyspace one = database(Arguments.toInt(command[1]));
                 one.replaySwap(database(Arguments.toInt(command[2])), Slot::isLockedByMe);
             }
-            default -> runCommand(spec, keyspace, command, nowMs);
+            default -> {
+                Slot first = locks.count() == 0 ? keyspace.slot(0) : locks.first();
+                return runner.runInKeyspace(keyspace, first, nowMs, spec, command);
+            }
         }
-    }
-
-    private void runCommand(CommandSpec spec, Keyspace keyspace, byte[][] command, long nowMs) {
-        Slot first = locks.count() == 0 ? keyspace.slot(0) : locks.first();
-        String error = runner.runInKeyspace(keyspace, first, nowMs, spec, command);
-        if (error != null) {
-            throw new IllegalStateException(spec.fullName() + " of the primary fails here: " + error);
-        }
+        return null;
     }
 }

@@ -150,20 +150,9 @@ public record Manifest(@Nullable Part base, List<Part> history, List<Part> incre
      * Returns the name in quotes if it has blanks, quotes or unprintable characters, which get the escapes of Redis.
      */
     private static String quoted(String name) {
-        StringBuilder quoted = new StringBuilder("\"");
-        for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
-            switch (b) {
-                case '\\', '"' -> quoted.append('\\').append((char) b);
-                case '\n' -> quoted.append("\\n");
-                case '\r' -> quoted.append("\\r");
-                case '\t' -> quoted.append("\\t");
-                case 7 -> quoted.append("\\a");
-                case '\b' -> quoted.append("\\b");
-                default -> quoted.append(b >= ' ' && b <= '~' ? "" + (char) b : String.format("\\x%02x", b & 0xff));
-            }
-        }
-        boolean isPlain = quoted.length() == name.length() + 1 && name.indexOf(' ') < 0 && name.indexOf('\'') < 0;
-        return isPlain ? name : quoted.append('"').toString();
+        String quoted = Ascii.quoted(name.getBytes(StandardCharsets.UTF_8), Integer.MAX_VALUE);
+        boolean isPlain = quoted.length() == name.length() + 2 && name.indexOf(' ') < 0 && name.indexOf('\'') < 0;
+        return isPlain ? name : quoted;
     }
 
     /** Whether the lines for the files of an AOF with this name are short enough. */

@@ -22,25 +22,31 @@ import dev.rondo.server.cluster.raft.SlotStateMachine;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
+import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.Condition;
+import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
-import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.replication.digest.SlotDigest;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.types.BuiltIns;
@@ -65,9 +71,12 @@ import org.jspecify.annotations.Nullable;
 final class MemoryGroup {
     private static final long NOW_MS = 1_700_000_000_000L;
     private static final int MAX_TICKS = 2000;
-    private static final CommandTable TABLE = new CommandTable(Commands.ofData(() -> 64 << 20));
+    private static final CommandTable TABLE =
+            new CommandTable(Stream.concat(Commands.ofData(() -> 64 << 20).stream(), Stream.of(unreplayable()))
+                    .toList());
 
     final List<Node> nodes = new ArrayList<>();
+    boolean dropsRepairRequests;
     private final Deque<Runnable> work = new ArrayDeque<>();
     private long nowNs;
 
@@ -84,6 +93,19 @@ final class MemoryGroup {
         }
     }
 
+    /** A write to keys of any type that succeeds only at the primary. */
+    private static CommandSpec unreplayable() {
+        return CommandSpec.command("unreplayable", -2)
+                .flags(Flag.WRITE)
+                .keys(1, -1, 1, "RW", "update")
+                .runs(call -> {
+                    if (call.isApplying()) {
+                        throw new CommandException("ERR a bug");
+                    }
+                    call.propagate(call.arguments());
+                });
+    }
+
     void tick() {
         pass(NodeOptions.DEFAULT.tick());
     }
@@ -93,6 +115,7 @@ final class MemoryGroup {
         for (Node node : nodes) {
             node.data.tick(node.raft, group -> false);
             node.transfers.tick();
+            node.sendHeartbeat();
         }
         for (boolean isBusy = true; isBusy; ) {
             for (Runnable task = work.poll(); task != null; task = work.poll()) {
@@ -196,9 +219,18 @@ final class MemoryGroup {
                 switch (kind) {
                     case CHECKPOINT_REQUEST -> node.transfers.requested(id, body);
                     case CHECKPOINT_PART -> node.transfers.received(id, body);
-                    default -> node.data.received(id, body);
+                    default -> {
+                        if (!dropsRepairRequests) {
+                            node.data.received(id, body);
+                        }
+                    }
                 }
             });
+        }
+
+        private void sendHeartbeat() {
+            Heartbeat heartbeat = new Heartbeat("test", member, List.of(), data.loaded(), List.of());
+            nodes.forEach(other -> deliver(other.id, node -> node.peers.heard(id, heartbeat)));
         }
 
         private void deliver(NodeId to, Consumer<Node> message) {
@@ -207,7 +239,7 @@ final class MemoryGroup {
                     .forEach(node -> work.add(() -> message.accept(node)));
         }
 
-        /** Runs a command without any gate. */
+        /** Runs a command without any gate, unless it needs a quarantined key. */
         Reply run(int database, String line) {
             byte[][] command = Stream.of(line.split(" ")).map(Ascii::bytes).toArray(byte[][]::new);
             CommandSpec spec = requireNonNull(TABLE.named(command));
@@ -223,7 +255,9 @@ final class MemoryGroup {
                     call.locked(null, locks.first());
                 }
                 call.command(spec, command);
-                spec.body().run(call);
+                if (!new Quarantine(databases).blocks(database, spec, command)) {
+                    spec.body().run(call);
+                }
                 call.collectEffects();
                 call.commit();
             } finally {
@@ -232,17 +266,38 @@ final class MemoryGroup {
             return new Reply(ledger.size(), ledger.take());
         }
 
-        /** The dumps of all keys, by database and name. */
+        /** The expiries and hashes of all keys, by database and name. */
         Map<String, String> contents() {
             Map<String, String> all = new TreeMap<>();
             for (Keyspace each : databases.existing()) {
                 for (Slot slot = each.nextWithKeys(0); slot != null; slot = each.nextWithKeys(slot.index() + 1)) {
                     slot.forEach(entry -> all.put(
                             each.database() + ":" + Ascii.string(entry.key()),
-                            entry.expireAtMs() + Ascii.string(DumpPayload.of(entry.value()))));
+                            entry.expireAtMs() + " " + SlotDigest.hashOf(entry.value())));
                 }
             }
             return all;
+        }
+
+        Map<String, QuarantinedValue> quarantined() {
+            Map<String, QuarantinedValue> all = new TreeMap<>();
+            new Quarantine(databases)
+                    .forEach((slot, entry) ->
+                            all.put(slot.database() + ":" + Ascii.string(entry.key()), Quarantine.valueOf(entry)));
+            return all;
+        }
+
+        long info(String field) {
+            InfoText text = new InfoText();
+            data.describe(text);
+            return Long.parseLong(text.toString().replaceAll("(?s).*" + field + ":(\\d+).*", "$1"));
+        }
+
+        /** Loads the checkpoint and replays the log, as after a restart. */
+        void reload() {
+            long loads = machine().loads();
+            data.state().log().invalidate("a test wants it");
+            until(() -> machine().loads() > loads && !databases.isReplaying());
         }
 
         KeyspaceStateMachine machine() {

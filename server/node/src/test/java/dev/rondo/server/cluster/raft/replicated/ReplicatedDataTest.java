@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.UnexplainedRepairs;
 import dev.rondo.server.cluster.raft.RaftCommits;
 import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Node;
 import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Reply;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicatedDataTest {
     @TempDir
@@ -100,8 +100,8 @@ class ReplicatedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"FLUSHALL", "APPEND large x"})
-    void whatCannotBeFetchedIsLoadedFromTheCheckpoint(String lost) throws IOException {
+    @CsvSource({"FLUSHALL, 2", "APPEND large x, 1"})
+    void aLostFlushNeedsTheCheckpointAndALargeKeyDoesNot(String lost, int loads) throws IOException {
         Node old = start("async");
         old.run(0, "SETRANGE large " + (lost.equals("FLUSHALL") ? 0 : 17 << 20) + " x");
         group.heal();
@@ -109,11 +109,8 @@ class ReplicatedDataTest {
         old.run(0, lost);
         group.primary().run(0, "DEL queue");
 
-        old.isCutOff = false;
-        group.until(() -> old.machine().loads() == 2);
-        group.primary().run(0, "RENAME large other");
-        group.primary().run(0, "SET other small");
         group.heal();
+        assertEquals(loads, old.machine().loads());
     }
 
     @Test
@@ -197,12 +194,26 @@ class ReplicatedDataTest {
 
     @Test
     void allNodesAgreeAfterRandomWritesPartitionsAndCheckpoints() throws IOException {
+        runAtRandom(false);
+    }
+
+    @Test
+    @UnexplainedRepairs.Expected
+    void allNodesAlsoAgreeIfSomeEffectsFail() throws IOException {
+        runAtRandom(true);
+        group.nodes.forEach(node -> assertTrue(node.info("raft_keys_repaired") > 0));
+    }
+
+    private void runAtRandom(boolean hasBugs) throws IOException {
         start("async");
         SplittableRandom random = new SplittableRandom(1);
         for (int step = 1; step <= Integer.getInteger("rondo.steps", 1500); step++) {
             for (Node node : group.nodes) {
                 if (node.data.term() > 0 || random.nextInt(300) == 0) {
                     writeAtRandom(node, random);
+                    if (hasBugs && random.nextInt(8) == 0) {
+                        node.run(random.nextInt(2), "UNREPLAYABLE k" + random.nextInt(30));
+                    }
                 }
                 if (random.nextInt(node.isCutOff || node.data.term() > 0 ? 30 : 300) == 0) {
                     node.isCutOff = !node.isCutOff;

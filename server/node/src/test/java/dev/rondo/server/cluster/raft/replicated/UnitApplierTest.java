@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -24,7 +25,8 @@ class UnitApplierTest {
 
     private final Databases databases = new Databases(3, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final KeyspaceLog log = new KeyspaceLog(databases, () -> TABLE);
-    private final UnitApplier applier = new UnitApplier(databases, () -> TABLE, new CommandStats(TABLE.size()), log);
+    private final UnitApplier applier =
+            new UnitApplier(databases, () -> TABLE, new CommandStats(TABLE.size()), log, new Quarantine(databases));
 
     @ParameterizedTest
     @CsvSource({

@@ -1,0 +1,62 @@
+package dev.rondo.server.cli.admin;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.PlainNode;
+import dev.rondo.server.RondoServer;
+import dev.rondo.server.WireClient;
+import dev.rondo.server.datatype.QuarantinedValue;
+import dev.rondo.server.datatype.QuarantinedValue.LastState;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.resp.Ascii;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+class QuarantineActionTest {
+    private static final long EXPIRY_MS = 1L << 45;
+
+    @Test
+    void listsTheKeysAndReleasesThoseWithALastState(@TempDir Path folder) throws Exception {
+        try (RondoServer node = PlainNode.on(folder);
+                WireClient client = WireClient.to(node.port())) {
+            client.call("SELECT", "3");
+            client.call("SET", "healthy", "x");
+            quarantine(client, "kept\377", new LastState(true, DumpPayload.of(Ascii.bytes("old")), EXPIRY_MS));
+            quarantine(client, "new", LastState.MISSING);
+            quarantine(client, "large", LastState.LOST);
+            quarantine(client, "broken", new LastState(true, Ascii.bytes("no payload"), -1));
+
+            admin(node, "", 0, "\"kept\\xff\" in database 3", "lacks: \"INCR\" \"new\"", "Quarantined keys: 4");
+            admin(node, " --release kept*", 0, "Released keys: 1");
+            assertEquals("old", client.call("GET", "kept\377"));
+            assertEquals(EXPIRY_MS, client.call("PEXPIRETIME", "kept\377"));
+
+            admin(node, " --release *", 1, "Released keys: 1", "was not kept", "not released: ERR DUMP payload");
+            assertEquals("none", client.call("TYPE", "new"));
+            assertEquals("quarantined", client.call("TYPE", "large"));
+        }
+    }
+
+    private static void quarantine(WireClient client, String key, LastState last) {
+        byte[][] effect = {Ascii.bytes("INCR"), Ascii.bytes(key)};
+        Object value = new QuarantinedValue("a bug", last).skipping(effect, QuarantinedValue.MAX_SKIPPED_BYTES);
+        assertEquals("OK", client.call("RESTORE", key, "0", Ascii.string(DumpPayload.of(value))));
+    }
+
+    private static void admin(RondoServer node, String options, int exitCode, String... expected) throws Exception {
+        String line = "--node 127.0.0.1:" + node.port() + " quarantine" + options;
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(bytes, true, UTF_8);
+        int actual = Admin.run(new CommandLine(Admin.spec()).parseArgs(line.split(" ")), out, out);
+        String output = bytes.toString(UTF_8);
+        assertEquals(exitCode, actual, output);
+        assertTrue(Stream.of(expected).allMatch(output::contains), output);
+    }
+}

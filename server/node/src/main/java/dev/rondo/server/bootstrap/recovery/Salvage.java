@@ -1,0 +1,57 @@
+package dev.rondo.server.bootstrap.recovery;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.datatype.QuarantinedValue;
+import dev.rondo.server.dispatch.Quarantine;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.replication.protocol.KeyState;
+import dev.rondo.server.resp.Ascii;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Gives quarantined keys their last known values, and names them for the operator. For one thread. */
+final class Salvage {
+    /** No client waits and no request carries a last value here, so it can be far larger than on a node. */
+    private static final int MAX_KEPT_BYTES = 1 << 30;
+
+    private final List<String> findings = new ArrayList<>();
+
+    static Quarantine quarantineOf(Databases databases) {
+        return new Quarantine(databases, MAX_KEPT_BYTES);
+    }
+
+    /** Ends all quarantines. */
+    void release(Databases databases) {
+        quarantineOf(databases).forEach((slot, entry) -> {
+            QuarantinedValue value = requireNonNull(Quarantine.valueOf(entry));
+            Object last = lastValue(value, databases.types());
+            findings.add("The key " + Ascii.quoted(entry.name(), Integer.MAX_VALUE) + " of database "
+                    + (slot.database() + entry.prefix())
+                    + (last == null
+                            ? " is missing"
+                            : " has its last known value, without " + value.skipped() + " writes")
+                    + ", because " + value.reason() + ".");
+            KeyState.put(slot, entry.key(), last, value.last().expireAtMs());
+        });
+    }
+
+    /** Null if there was none, or if the failed write has left it unusable. */
+    private static @Nullable Object lastValue(QuarantinedValue value, DataTypes types) {
+        try {
+            byte[] payload = value.last().payload();
+            return payload.length == 0 ? null : DumpPayload.parse(payload, types);
+        } catch (RdbFormatException e) {
+            return null;
+        }
+    }
+
+    /** A sentence for each key. */
+    List<String> findings() {
+        return List.copyOf(findings);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.cluster.raft.GroupParts;
+import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.jvm.Guard;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs what a primary appends to the log besides writes: its quarantined keys, the answers to repairs, and the digests
+ * of the scrub. Each tick starts at most one bounded step in the background. Thread-safe.
+ */
+final class PrimaryChores {
+    /** One step of the scrub in each second. */
+    private static final int SCRUB_TICKS = 10;
+
+    private static final Logger logger = LoggerFactory.getLogger(PrimaryChores.class);
+
+    private final GroupParts parts;
+    private final ReplicatedState state;
+    private final ScriptLanes scripts;
+    private final RepairSender repairs;
+    private final AtomicBoolean isRunning = new AtomicBoolean();
+    private int ticks;
+
+    PrimaryChores(GroupParts parts, ReplicatedState state, ScriptLanes scripts) {
+        this.parts = parts;
+        this.state = state;
+        this.scripts = scripts;
+        this.repairs = new RepairSender(parts.databases(), state.log());
+    }
+
+    void repairRequested(NodeId from, byte[] request) {
+        repairs.requested(from, request);
+    }
+
+    /** Called ten times a second, by one thread. */
+    void tick() {
+        LeaderTerm term = state.log().term();
+        if (term != null && (term.isBacklogFull() || parts.served().refuses(KeyspaceStateMachine.GROUP))) {
+            return;
+        }
+        boolean scrubs = ++ticks % SCRUB_TICKS == 0 && state.scrub().isDue();
+        boolean hasWork =
+                repairs.hasWork() || term != null && (scrubs || state.repair().isNeeded());
+        if (hasWork && !isRunning.getAndSet(true)) {
+            parts.replayer().execute(() -> step(scrubs));
+        }
+    }
+
+    private void step(boolean scrubs) {
+        try {
+            scripts.betweenScripts(() -> readKeys(scrubs));
+            repairs.sendPieces();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            Guard.tell(logger, "Keys can't be read for a repair or for the scrub", e);
+            repairs.abandon();
+        } finally {
+            isRunning.set(false);
+        }
+    }
+
+    private void readKeys(boolean scrubs) {
+        state.suspects().announce(state.log(), parts.clock().nowMs());
+        repairs.begin();
+        LeaderTerm term = state.log().term();
+        if (scrubs && term != null && !state.repair().isNeeded()) {
+            state.scrub().step(term);
+        }
+    }
+}

@@ -1,0 +1,223 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.datatype.PieceWriter;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.keyspace.CopyOnWriteView;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.RdbWriter;
+import dev.rondo.server.replication.stream.RecordReader;
+import dev.rondo.server.replication.stream.RecordWriter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The primary's side of a repair; see {@link RepairReceiver}. It freezes the values that a replica has asked for, and
+ * appends them to the log in pieces, while clients go on changing them. It answers one request at a time.
+ *
+ * <p>Any thread may call {@link #requested} and {@link #hasWork}. The other methods run one at a time.
+ */
+final class RepairSender {
+    /** A slot is locked for one piece at a time. */
+    private static final int PIECE_BYTES = 32 << 10;
+
+    private static final int RECORD_BYTES = 512 << 10;
+
+    /** A step ends when so many bytes wait for their commit. The rest of the backlog is left to clients. */
+    private static final int MAX_WAITING_BYTES = 4 << 20;
+
+    private static final int MAX_RECORDS_PER_STEP = 16;
+
+    /** Packed values are copied under the locks. An answer leaves out the keys beyond this size. */
+    private static final int MAX_COPIED_BYTES = 16 << 20;
+
+    private record Answer(long offset, Set<Key> names) {}
+
+    private final Databases databases;
+    private final KeyspaceLog log;
+    private final Map<NodeId, byte[]> requests = new LinkedHashMap<>(); // the last one of each node; guarded by this
+    private final Map<NodeId, Answer> answers = new HashMap<>(); // the last one for each node, in this term
+    private final Queue<FrozenValue> unsent = new ConcurrentLinkedQueue<>();
+    private @Nullable LeaderTerm term;
+    private int restSteps;
+
+    RepairSender(Databases databases, KeyspaceLog log) {
+        this.databases = databases;
+        this.log = log;
+    }
+
+    /** Takes a {@link RepairReceiver#request}. Its sender repeats it until it has the keys. */
+    synchronized void requested(NodeId from, byte[] request) {
+        requests.put(from, request);
+    }
+
+    synchronized boolean hasWork() {
+        return !requests.isEmpty() || !unsent.isEmpty();
+    }
+
+    private synchronized Map.@Nullable Entry<NodeId, byte[]> nextRequest() {
+        NodeId from = requests.keySet().stream().findFirst().orElse(null);
+        return from == null ? null : Map.entry(from, requireNonNull(requests.remove(from)));
+    }
+
+    /** Begins the next answer, unless one is under way. No script may run. */
+    void begin() {
+        LeaderTerm serving = log.term();
+        if (serving != term) {
+            term = serving;
+            abandon();
+            answers.clear();
+        }
+        if (!unsent.isEmpty()) {
+            return;
+        }
+        if (restSteps > 0) { // a fault that repeats on a large key must not fill the log
+            restSteps--;
+            return;
+        }
+        Map.Entry<NodeId, byte[]> request = nextRequest();
+        if (request != null && serving != null) {
+            answer(serving, request.getKey(), request.getValue());
+        }
+    }
+
+    private void answer(LeaderTerm serving, NodeId from, byte[] message) {
+        RecordReader request = new RecordReader(message, 1, message.length);
+        long reached = request.number();
+        Answer last = answers.get(from);
+        if (last != null && last.offset > reached) {
+            return;
+        }
+        Set<Key> names = new LinkedHashSet<>();
+        while (request.hasMore() && names.size() < RepairReceiver.MAX_KEYS) {
+            names.add(new Key(request.bytes()));
+        }
+        // Replicas often need the same keys, and each one reads all answers.
+        answers.values().stream().filter(each -> each.offset > reached).forEach(each -> names.removeAll(each.names));
+        if (!names.isEmpty()) {
+            NamedSlots.locked(databases, names, all -> log.append(serving, freeze(names)));
+            answers.put(from, new Answer(log.offset(), names));
+        }
+    }
+
+    private byte[] freeze(Set<Key> names) {
+        List<LogRecord.KeyHeader> keys = new ArrayList<>();
+        LongAdder copiedBytes = new LongAdder();
+        for (Iterator<Key> rest = names.iterator(); rest.hasNext() && copiedBytes.sum() < MAX_COPIED_BYTES; ) {
+            LogRecord.KeyHeader key = new LogRecord.KeyHeader(rest.next(), new ArrayList<>());
+            keys.add(key);
+            NamedSlots.forEachEntry(databases, key.name(), (slot, entry) -> {
+                long bytes = Footprint.of(entry);
+                key.values().add(new LogRecord.ValueHeader(slot.database(), entry.expireAtMs(), bytes));
+                copiedBytes.add(entry.unpacked() == null ? bytes : 0);
+                unsent.add(new FrozenValue(slot, entry.value()));
+            });
+        }
+        return new LogRecord.Repair(databases.source(), keys).encode();
+    }
+
+    /** Appends the next pieces. Scripts may run. */
+    void sendPieces() {
+        LeaderTerm serving = term;
+        for (int i = 0; serving != null && i < MAX_RECORDS_PER_STEP && !unsent.isEmpty(); i++) {
+            if (i > 0 && serving.waitingBytes() > MAX_WAITING_BYTES) {
+                return;
+            }
+            log.append(serving, nextRecord());
+            restSteps += i == 1 ? 1 : 0;
+        }
+    }
+
+    private byte[] nextRecord() {
+        RecordWriter record = LogRecord.begin(new RecordWriter(), LogRecord.PIECES);
+        RdbWriter piece = RdbWriter.uncompressed();
+        while (record.size() < RECORD_BYTES && !unsent.isEmpty()) {
+            piece.reset();
+            boolean hasMore = unsent.element().writeNext(piece);
+            record.bytes(piece.array(), 0, piece.size()).number(hasMore ? 1 : 0);
+            if (!hasMore) {
+                unsent.remove().close();
+            }
+        }
+        return record.content();
+    }
+
+    /** Gives up the present answer. */
+    void abandon() {
+        while (!unsent.isEmpty()) {
+            unsent.remove().close();
+        }
+    }
+
+    /** A value as it was. Its unchanged members are read under the lock of the slot that has it now. */
+    private static final class FrozenValue implements CopyOnWriteView.OfValue {
+        private final PieceWriter pieces;
+        private final @Nullable Value shared;
+        private volatile Slot home;
+
+        FrozenValue(Slot home, Object value) {
+            this.home = home;
+            this.pieces = new PieceWriter(value);
+            pieces.detach();
+            this.shared = value instanceof Value collection && collection.isObserved() ? collection : null;
+            if (shared != null) {
+                home.attach(this);
+                shared.observe(this);
+            }
+        }
+
+        boolean writeNext(RdbWriter piece) {
+            Slot slot = CopyOnWriteView.lock(() -> home);
+            try {
+                return pieces.writeNext(piece, PIECE_BYTES);
+            } finally {
+                slot.unlock();
+            }
+        }
+
+        void close() {
+            Slot slot = CopyOnWriteView.lock(() -> home);
+            try {
+                pieces.close();
+                if (shared != null) {
+                    shared.unobserve(this);
+                    slot.detach(this);
+                }
+            } finally {
+                slot.unlock();
+            }
+        }
+
+        @Override
+        public void movedTo(Slot newHome) {
+            home = newHome;
+        }
+
+        @Override
+        public void follow(Slot newHome) {
+            home.detach(this);
+            newHome.attach(this);
+        }
+
+        @Override
+        public void changing(byte[] member) {
+            // The writer of the pieces observes the value itself.
+        }
+    }
+}

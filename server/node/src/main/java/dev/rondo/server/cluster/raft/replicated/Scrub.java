@@ -1,0 +1,202 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.replication.digest.SlotDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the keys that differ between the nodes although no effect has failed. The primary appends the digests of some
+ * keys to the log, under the locks of their slots. A replica compares them with its own keys at that place in the log.
+ * A pass goes through all databases. The next one begins only after a write, so an idle server rests.
+ *
+ * <p>The methods run one at a time, and {@link #step} while no script runs. Any thread may call {@link #isDue}.
+ */
+final class Scrub {
+    // The limits of one step. It holds its locks for about a millisecond.
+    private static final int MAX_SLOTS = 1024;
+    private static final int MAX_KEYS = 1000;
+    private static final int MAX_HASHED_BYTES = 1 << 20;
+    private static final int MAX_NAME_BYTES = 64 << 10;
+
+    private final Databases databases;
+    private final KeyspaceLog log;
+    private final SuspectKeys suspects;
+
+    // As the primary.
+    private volatile int database;
+    private volatile int nextSlot;
+    private volatile long cursor; // in that slot
+    private volatile long restingOffset; // the offset of the log, if it has only digests since the pass began
+    private final LongAdder passes = new LongAdder();
+
+    /** Where a replica goes on looking for keys that the primary lacks, by slot. */
+    private final Map<Slot, Long> surplusCursors = new HashMap<>();
+
+    Scrub(Databases databases, KeyspaceLog log, SuspectKeys suspects) {
+        this.databases = databases;
+        this.log = log;
+        this.suspects = suspects;
+    }
+
+    /** The passes that this node has ended as the primary. */
+    long passes() {
+        return passes.sum();
+    }
+
+    // ---- the primary ----
+
+    boolean isDue() {
+        return !isAtStart() || log.offset() != restingOffset;
+    }
+
+    private boolean isAtStart() {
+        return database == 0 && nextSlot == 0 && cursor == 0;
+    }
+
+    /** Appends the next digests. */
+    void step(LeaderTerm term) {
+        restingOffset = (isAtStart() ? log.offset() : restingOffset) + 1;
+        List<Slot> slots = nextSlots();
+        SlotLocks locks = new SlotLocks();
+        slots.forEach(locks::add);
+        locks.lock();
+        try {
+            log.append(term, list(slots).encode());
+        } finally {
+            locks.unlock();
+        }
+        if (nextSlot == KeySlot.SLOTS) {
+            nextSlot = 0;
+            database = databases.existing().stream()
+                    .mapToInt(Keyspace::database)
+                    .filter(number -> number > database)
+                    .findFirst()
+                    .orElse(0);
+            passes.add(database == 0 ? 1 : 0);
+        }
+    }
+
+    /** Slots that fit in one step together, or a single larger one. */
+    private List<Slot> nextSlots() {
+        List<Slot> all = databases.get(database).slots();
+        int end = nextSlot;
+        for (long keys = 0, bytes = 0; end < Math.min(all.size(), nextSlot + MAX_SLOTS); end++) {
+            keys += all.get(end).size();
+            bytes += all.get(end).bytes();
+            if (keys >= MAX_KEYS || bytes >= MAX_HASHED_BYTES) {
+                break;
+            }
+        }
+        return all.subList(nextSlot, Math.max(end, nextSlot + 1));
+    }
+
+    private LogRecord.Digests list(List<Slot> slots) {
+        Listing listing = new Listing();
+        List<Integer> sizes = new ArrayList<>();
+        for (int i = 0; i < slots.size() && listing.hasRoom(); i++) {
+            sizes.add(slots.get(i).size());
+            long next = cursor;
+            do {
+                next = slots.get(i).scan(next, listing::add);
+            } while (next != 0 && listing.hasRoom());
+            cursor = next;
+            nextSlot = slots.get(i).index() + (next == 0 ? 1 : 0);
+        }
+        return new LogRecord.Digests(database, slots.get(0).index(), sizes, listing.keys);
+    }
+
+    private static final class Listing {
+        private final List<LogRecord.KeyDigest> keys = new ArrayList<>();
+        private long hashedBytes;
+        private long nameBytes;
+
+        boolean hasRoom() {
+            return keys.size() < MAX_KEYS && hashedBytes < MAX_HASHED_BYTES && nameBytes < MAX_NAME_BYTES;
+        }
+
+        void add(Entry entry) {
+            byte[] name = entry.name();
+            long bytes = entry.unpacked() instanceof Value value ? value.accountedBytes() : Footprint.of(entry);
+            boolean hasContent = bytes <= MAX_HASHED_BYTES;
+            nameBytes += name.length;
+            if (name.length <= MAX_NAME_BYTES) {
+                keys.add(new LogRecord.KeyDigest(name, hasContent, digestOf(entry, hasContent)));
+                hashedBytes += hasContent ? bytes : 0;
+            }
+        }
+    }
+
+    /** Without the content, it covers type, length and expiry. Hashing a large value would stall clients. */
+    private static long digestOf(Entry entry, boolean hasContent) {
+        Object value = entry.value();
+        long length = value instanceof Value collection ? collection.size() : StringValue.length(value);
+        long ofValue = hasContent
+                ? SlotDigest.hashOf(value)
+                : length << Integer.SIZE ^ entry.type().redisName().hashCode();
+        return ofValue * 0x9e3779b97f4a7c15L + entry.expireAtMs();
+    }
+
+    // ---- a replica ----
+
+    void compare(LogRecord.Digests digests) {
+        Keyspace keyspace = databases.get(digests.database());
+        Map<Integer, List<LogRecord.KeyDigest>> bySlot =
+                digests.keys().stream().collect(Collectors.groupingBy(key -> KeySlot.of(key.name())));
+        for (int i = 0; i < digests.slotSizes().size(); i++) {
+            Slot slot = keyspace.slot(digests.firstSlot() + i);
+            slot.lock();
+            try {
+                if (log.isClean() && !slot.isOccupied()) { // a request can end after its term, outside the log
+                    compare(slot, digests.slotSizes().get(i), bySlot.getOrDefault(slot.index(), List.of()));
+                }
+            } finally {
+                slot.unlock();
+            }
+        }
+    }
+
+    private void compare(Slot slot, int size, List<LogRecord.KeyDigest> keys) {
+        int missing = 0;
+        for (LogRecord.KeyDigest key : keys) {
+            Entry entry = slot.find(StoredKey.of(0, key.name()));
+            missing += entry == null ? 1 : 0;
+            if (entry == null || digestOf(entry, key.hasContent()) != key.digest()) {
+                suspects.differs(key.name());
+            }
+        }
+        if (slot.size() + missing > size) {
+            findSurplus(slot, keys, keys.size() == size);
+        }
+    }
+
+    /** Suspects some keys that the primary has not listed. In a large slot, most of them turn out to be right. */
+    private void findSurplus(Slot slot, List<LogRecord.KeyDigest> listed, boolean isWholeSlot) {
+        Set<Key> known = listed.stream().map(key -> new Key(key.name())).collect(Collectors.toSet());
+        List<byte[]> names = new ArrayList<>();
+        long next = surplusCursors.getOrDefault(slot, 0L);
+        do {
+            next = slot.scan(next, entry -> names.add(entry.name()));
+        } while (next != 0 && names.size() < 2 * MAX_KEYS);
+        surplusCursors.put(slot, next);
+        surplusCursors.remove(slot, 0L);
+        names.removeIf(name -> known.contains(new Key(name)));
+        names.forEach(isWholeSlot ? suspects::differs : suspects::mayDiffer);
+    }
+}

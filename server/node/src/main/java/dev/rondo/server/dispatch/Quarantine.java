@@ -1,0 +1,205 @@
+package dev.rondo.server.dispatch;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.datatype.QuarantinedValue;
+import dev.rondo.server.datatype.Value;
+import dev.rondo.server.jvm.Guard;
+import dev.rondo.server.keyspace.Database;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.QuarantineCount;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.replication.protocol.KeyState;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a write that can't be replayed from spreading wrong values. Its keys get a {@link QuarantinedValue}. One rule
+ * then holds for clients and for replays: a command may delete or overwrite such a key, and nothing else.
+ *
+ * <p>Thread-safe. The caller holds the locks of the command's slots.
+ */
+public final class Quarantine {
+    /** The largest last value that a node keeps. One request must be able to carry it. */
+    public static final int MAX_KEPT_BYTES = 32 << 20;
+
+    /** With these options, the result of an overwrite depends on the old state. */
+    private static final List<String> CONDITIONS = List.of("nx", "xx", "keepttl");
+
+    private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
+
+    /** One key of a command, with the flags of its key spec. */
+    private record KeyUse(Database database, byte[] name, List<String> flags) {
+        Slot slot() {
+            return database.keyspace().slotOf(name);
+        }
+
+        @Nullable Entry entry() {
+            return slot().find(database.keyOf(name));
+        }
+    }
+
+    private final Databases databases;
+    private final QuarantineCount count;
+    private final long maxKeptBytes;
+
+    public Quarantine(Databases databases) {
+        this(databases, MAX_KEPT_BYTES);
+    }
+
+    public Quarantine(Databases databases, long maxKeptBytes) {
+        this.databases = databases;
+        this.count = databases.memory().quarantined();
+        this.maxKeptBytes = maxKeptBytes;
+    }
+
+    /** Rejects a client's command that needs the value of a quarantined key. */
+    void check(Call call) {
+        if (count.keys() > 0 && !isExempt(call) && blocks(call.database(), call.spec(), call.arguments())) {
+            throw new CommandException(Errors.QUARANTINED);
+        }
+    }
+
+    /** The commands of a script are checked one by one. DUMP shows skipped effects, which can name other keys. */
+    private static boolean isExempt(Call call) {
+        CommandSpec spec = call.spec();
+        return !spec.is(Flag.WRITE) && !spec.is(Flag.READONLY)
+                || spec.categories().contains(Category.SCRIPTING)
+                || spec.name().equals("type")
+                || spec.name().equals("dump") && call.mayReadAnyKey();
+    }
+
+    /** Whether the result of an effect depends on a quarantined key. */
+    public boolean blocks(int database, CommandSpec spec, byte[][] effect) {
+        return count.keys() > 0 && blocks(database(database), spec, effect);
+    }
+
+    private boolean blocks(Database selected, CommandSpec spec, byte[][] command) {
+        List<KeyUse> uses = usesOf(selected, spec, command).stream()
+                .filter(use -> valueOf(use.entry()) != null && !use.flags.contains("RM"))
+                .toList();
+        return !uses.isEmpty()
+                && (isConditional(command)
+                        || uses.stream().anyMatch(use -> !use.flags.contains("OW") || use.flags.contains("insert")));
+    }
+
+    private static boolean isConditional(byte[][] command) {
+        return Stream.of(command).skip(3).anyMatch(word -> CONDITIONS.stream()
+                .anyMatch(each -> Arguments.is(word, each)));
+    }
+
+    /**
+     * Quarantines the keys that an effect writes, and returns their names.
+     *
+     * @param isSkipped whether the keys lack the effect
+     */
+    public List<byte[]> isolate(int database, CommandSpec spec, byte[][] effect, String reason, boolean isSkipped) {
+        Set<Object> seen = new HashSet<>();
+        List<KeyUse> written = usesOf(database(database), spec, effect).stream()
+                .filter(use -> !use.flags.contains("RO") && seen.add(List.of(use.database, new Key(use.name))))
+                .toList();
+        for (KeyUse use : written) {
+            Entry entry = use.entry();
+            QuarantinedValue value = valueOf(entry);
+            if (value == null || isSkipped) {
+                value = value == null ? new QuarantinedValue(reason, lastStateOf(entry)) : value;
+                value = isSkipped ? value.skipping(effect, QuarantinedValue.MAX_SKIPPED_BYTES / written.size()) : value;
+                KeyState.put(use.slot(), use.database.keyOf(use.name), value, Entry.NO_EXPIRY);
+            }
+        }
+        return written.stream().map(KeyUse::name).toList();
+    }
+
+    private QuarantinedValue.LastState lastStateOf(@Nullable Entry entry) {
+        if (entry == null || entry.unpacked() instanceof Value collection && collection.isEmpty()) {
+            return QuarantinedValue.LastState.MISSING;
+        }
+        try {
+            byte[] payload = Footprint.of(entry) <= maxKeptBytes ? DumpPayload.of(entry.value()) : null;
+            if (payload != null && payload.length <= maxKeptBytes) {
+                return new QuarantinedValue.LastState(true, payload, entry.expireAtMs());
+            }
+        } catch (RuntimeException | OutOfMemoryError e) { // the failed effect may have left it half changed
+            Guard.tell(log, "The last value of a quarantined key can't be kept", e);
+        }
+        return QuarantinedValue.LastState.LOST;
+    }
+
+    /** Visits all quarantined keys. It locks one slot at a time, and the visitor may replace the key. */
+    public void forEach(BiConsumer<Slot, Entry> visitor) {
+        for (Keyspace keyspace : databases.existing()) {
+            for (Slot slot = keyspace.nextWithKeys(0);
+                    slot != null && count.keys() > 0;
+                    slot = keyspace.nextWithKeys(slot.index() + 1)) {
+                forEachIn(slot, visitor);
+            }
+        }
+    }
+
+    private void forEachIn(Slot slot, BiConsumer<Slot, Entry> visitor) {
+        slot.lock();
+        try {
+            if (count.isIn(slot)) {
+                Stream.of(slot.snapshot())
+                        .filter(entry -> valueOf(entry) != null)
+                        .forEach(entry -> visitor.accept(slot, entry));
+            }
+        } finally {
+            slot.unlock();
+        }
+    }
+
+    /** Null if the key is missing or not quarantined. */
+    public static @Nullable QuarantinedValue valueOf(@Nullable Entry entry) {
+        return entry != null && entry.unpacked() instanceof QuarantinedValue value ? value : null;
+    }
+
+    private Database database(int number) {
+        return new Database(databases.get(number), number);
+    }
+
+    private List<KeyUse> usesOf(Database selected, CommandSpec spec, byte[][] command) {
+        List<byte[]> names = spec.hasRealKeys() ? spec.keysOrNone(command) : List.of();
+        Map<byte[], List<String>> flags = new IdentityHashMap<>();
+        List<String> ofSpec = List.of(); // the last spec also describes the keys that no spec can find
+        for (KeySpec each : spec.keySpecs()) {
+            ofSpec = spec.keyFlags(each, command);
+            for (int at : requireNonNullElse(each.positions(command), new int[0])) {
+                flags.merge(command[at], ofSpec, (one, other) -> one.equals(other) ? one : List.of("RW"));
+            }
+        }
+        List<KeyUse> uses = new ArrayList<>();
+        for (byte[] name : names) {
+            uses.add(new KeyUse(selected, name, flags.getOrDefault(name, ofSpec)));
+        }
+        int other = spec.otherDatabase(command);
+        if (other >= 0 && other < databases.capacity() && !uses.isEmpty()) {
+            KeyUse target = uses.size() == 1 ? uses.get(0) : uses.remove(1); // MOVE has one name for both keys
+            Keyspace keyspace = databases.isSharded() ? selected.keyspace() : databases.get(other);
+            uses.add(new KeyUse(new Database(keyspace, other), target.name, target.flags));
+        }
+        return uses;
+    }
+}

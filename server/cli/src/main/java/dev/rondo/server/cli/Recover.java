@@ -80,6 +80,7 @@ final class Recover {
         Path target = options.matchedOptionValue(isToFile ? TO_FILE : TO_DIR, Path.of(""));
         Path[] folders = options.matchedPositionalValue(0, new Path[0]);
         Recovery recovery = new Recovery(List.of(folders), System.currentTimeMillis());
+        recovery.damagedLogs().forEach(out::println);
         if (!recovery.report().missing().isEmpty() && !options.hasMatchedOption(ALLOW_MISSING)) {
             recovery.report().findings().forEach(out::println);
             throw new IOException(

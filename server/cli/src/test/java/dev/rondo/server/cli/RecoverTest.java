@@ -90,9 +90,12 @@ class RecoverTest {
     }
 
     @Test
-    void aDamagedWalIsRefusedWithoutTheAdviceToDeleteIt() throws IOException {
+    void aDamagedWalIsReadUpToTheDamageAndCountsForNoQuorum() throws IOException {
         damage("node0/raft/log");
-        assertFalse(recover(1, "node0 --to-dir new", "is damaged at offset").contains("Delete"));
+        assertFalse(recover(0, "node0 --to-dir new", "is damaged at offset", "keys are in")
+                .contains("Delete"));
+        recover(0, "node0 node1 --to-file two.rdb", "112 keys", "writes may be missing in 16384 slots");
+        recover(0, "node0 node1 node2 --to-file three.rdb", "112 keys", "No acknowledged write is missing");
     }
 
     @Test

@@ -36,6 +36,7 @@ final class WalRecovery {
     private final WalIndex index = new WalIndex();
     private @Nullable SegmentHeader newest;
     private long end;
+    private @Nullable String damage;
 
     private WalRecovery(WalFolder folder) {
         this.folder = folder;
@@ -57,12 +58,25 @@ final class WalRecovery {
         return recovery;
     }
 
-    /** As {@link #read}, but deletes nothing. */
+    /** As {@link #read}, but deletes nothing. It stops at a damage, unless not even the groups are known by then. */
     static WalRecovery inspect(WalFolder folder) throws IOException {
         WalRecovery recovery = new WalRecovery(folder);
         long[] starts = recovery.starts();
-        recovery.readSegments(recovery.unfinishedSegment() == null ? starts : Arrays.copyOf(starts, starts.length - 1));
+        try {
+            recovery.readSegments(
+                    recovery.unfinishedSegment() == null ? starts : Arrays.copyOf(starts, starts.length - 1));
+        } catch (CorruptWalException e) {
+            if (recovery.index.groups().isEmpty()) {
+                throw e;
+            }
+            recovery.damage = e.reason();
+        }
         return recovery;
+    }
+
+    /** Where {@link #inspect} has stopped, and why; null if it has read everything. */
+    @Nullable String damage() {
+        return damage;
     }
 
     private void readSegments(long[] starts) throws IOException {
@@ -120,6 +134,7 @@ final class WalRecovery {
             }
             check(reader.header());
             while (reader.nextFrame()) {
+                end = start + reader.offset();
                 while (reader.nextRecord()) {
                     apply(reader, start);
                 }

@@ -26,6 +26,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Rebuilds all databases of a replicated server in memory, from the newest copy that can be read. */
 final class RecoveredDatabases implements RecoveredKeys {
@@ -46,7 +47,9 @@ final class RecoveredDatabases implements RecoveredKeys {
                     "no folder has a checkpoint that can be read; name more folders, or restore a backup");
         }
         this.hasQuorum = copies.getFirst()
-                .isEveryQuorumMetBy(copies.stream().map(StoredGroup::member).toList());
+                .isEveryQuorumMetBy(copies.stream()
+                        .flatMap(copy -> Stream.ofNullable(copy.member()))
+                        .toList());
     }
 
     /** Besides changes of keys, the log has the position in the stream of a source. */

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Rebuilds the slots of each Raft group from the newest copy that can be read. Only one group is in memory at a time.
@@ -101,7 +102,9 @@ final class RecoveredGroups implements RecoveredKeys {
         }
         chosen.put(group, copies.getFirst());
         if (!copies.getFirst()
-                .isEveryQuorumMetBy(copies.stream().map(StoredGroup::member).toList())) {
+                .isEveryQuorumMetBy(copies.stream()
+                        .flatMap(copy -> Stream.ofNullable(copy.member()))
+                        .toList())) {
             withoutQuorum.set(SlotGroups.first(group), SlotGroups.first(group + 1));
         }
         forEachSlot(group, slot -> {

@@ -54,6 +54,15 @@ public final class Recovery {
         this.groups = form == Form.SHARDED ? new RecoveredGroups(copies, nowMs) : new RecoveredDatabases(copies);
     }
 
+    /** A sentence for each folder with a WAL that could be read only in part. */
+    public List<String> damagedLogs() {
+        return folders.stream()
+                .flatMap(folder -> Stream.ofNullable(folder.raft().damage()))
+                .map(damage ->
+                        damage + ". The rest of this log was not used, so its node counts as lost from there on.")
+                .toList();
+    }
+
     /** Before the result is written, the report lacks the keys and the transactions. */
     public RecoveryReport report() {
         return groups.report();

@@ -8,6 +8,7 @@ import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.Snapshot;
+import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
 import dev.rondo.raft.wal.WalContents;
 import dev.rondo.raft.wal.WriteAheadLog;
@@ -20,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The layout of the folder with a node's Raft groups. Reads and writes such a folder while no group runs on it. */
 public record RaftFolder(Path path) {
@@ -31,7 +34,7 @@ public record RaftFolder(Path path) {
     }
 
     /** The id of a cluster, and the groups of which a folder has a state. */
-    public record Contents(String cluster, List<StoredGroup> groups) {}
+    public record Contents(String cluster, List<StoredGroup> groups, @Nullable String damage) {}
 
     /** The forms have different folders, because neither can read the log of the other. */
     public static RaftFolder in(Path dataFolder, Form form) {
@@ -60,13 +63,25 @@ public record RaftFolder(Path path) {
         WalContents wal = WalContents.read(wal());
         IntFunction<MemberId> identities = identities(wal.member());
         List<StoredGroup> groups = new ArrayList<>();
-        wal.groups().forEach((group, state) -> {
+        boolean isWhole = wal.damage() == null;
+        for (Map.Entry<Integer, StoredState> each : wal.groups().entrySet()) {
+            int group = each.getKey();
+            StoredState state = isWhole ? each.getValue() : withNewestCheckpoint(group, each.getValue());
             if (state.snapshot().index() >= 0) { // otherwise the node still waited for its first checkpoint
                 Path checkpoint = CheckpointFolder.file(checkpoints(), group, state.snapshot());
-                groups.add(new StoredGroup(group, identities.apply(group), state, checkpoint));
+                groups.add(new StoredGroup(group, isWhole ? identities.apply(group) : null, state, checkpoint));
             }
-        });
-        return new Contents(wal.cluster(), groups);
+        }
+        return new Contents(wal.cluster(), groups, wal.damage());
+    }
+
+    /** The part of a WAL before its damage may name a checkpoint that a newer one has replaced. */
+    private StoredState withNewestCheckpoint(int group, StoredState state) throws IOException {
+        Snapshot newest = state.snapshot();
+        for (Snapshot each : CheckpointFolder.list(checkpoints(), group, newest.members())) {
+            newest = each.index() > newest.index() ? each : newest;
+        }
+        return newest.equals(state.snapshot()) ? state : new StoredState(state.hardState(), newest, List.of());
     }
 
     private IntFunction<MemberId> identities(MemberId first) {

@@ -20,13 +20,15 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one stopped member has of a Raft group.
  *
+ * @param member null if its WAL is damaged. It may then lack what it has acknowledged, and counts for no quorum
  * @param checkpoint the file of the checkpoint; it does not exist if the log begins with the first entry
  */
-public record StoredGroup(int group, MemberId member, StoredState state, Path checkpoint) {
+public record StoredGroup(int group, @Nullable MemberId member, StoredState state, Path checkpoint) {
     /** The rule of elections (Raft paper 5.4.1). The first log has every committed entry that any of the others has. */
     public static final Comparator<StoredGroup> NEWEST_FIRST = Comparator.comparing(
                     StoredGroup::end, Comparator.comparingLong(Position::term).thenComparingLong(Position::index))

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft.checkpoint;
 
+import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
@@ -51,6 +52,16 @@ public final class CheckpointFolder {
     /** The same for a folder that must stay as it is. */
     public static Path file(Path folder, int group, Snapshot checkpoint) {
         return folder.resolve(group + "-" + checkpoint.index() + "-" + checkpoint.term() + ".rdb");
+    }
+
+    /** The checkpoints of a group in a folder that must stay as it is. A file's name does not tell the members. */
+    public static List<Snapshot> list(Path folder, int group, Members members) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> NAME.matcher(file.getFileName().toString()))
+                    .filter(name -> name.matches() && Integer.parseInt(name.group(1)) == group)
+                    .map(name -> new Snapshot(Long.parseLong(name.group(2)), Long.parseLong(name.group(3)), members))
+                    .toList();
+        }
     }
 
     /**

@@ -35,7 +35,9 @@ final class EncodedItems {
                 }
                 part.reset();
                 written = 0;
-                hasMoreParts = capture().writeNext();
+                do {
+                    hasMoreParts = capture().writeNext();
+                } while (hasMoreParts && part.size() < roomBytes);
             }
             int count = Math.min(roomBytes, part.size() - written);
             out.writeLength(count);

@@ -63,9 +63,10 @@ public class ModuleCodec<V extends Value> implements ValueCodec<V> {
         fields.end();
     }
 
-    @Override
-    public final ModuleParts parts(V value, RdbWriter out) {
-        return new ModuleParts(id, fields -> saver.accept(value, fields), out);
+    final ModuleParts parts(V value, RdbWriter out) {
+        @SuppressWarnings("unchecked")
+        V copy = (V) value.copy();
+        return new ModuleParts(id, fields -> saver.accept(copy, fields), out);
     }
 
     @Override

@@ -59,9 +59,9 @@ public final class PieceWriter {
      * <table>
      *   <caption>What this costs</caption>
      *   <tr><td>string</td><td>a reference to each chunk, and a copy of each chunk that changes</td></tr>
-     *   <tr><td>list, stream, array</td><td>an object for each node, and a copy of the pending entries</td></tr>
+     *   <tr><td>list, stream, array</td><td>an object for each node, consumer, released entry and message</td></tr>
      *   <tr><td>hash, set, sorted set</td><td>a reference to each member that changes</td></tr>
-     *   <tr><td>modules</td><td>the encoding of all fields, except for strings in chunks</td></tr>
+     *   <tr><td>modules</td><td>a {@link Value#copy}, which shares the large parts</td></tr>
      * </table>
      */
     public void detach() {

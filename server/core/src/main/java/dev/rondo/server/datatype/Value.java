@@ -73,11 +73,6 @@ public abstract class Value implements RdbValue {
     /** An independent copy in the same encoding. */
     public abstract Value copy();
 
-    /** The memory that a snapshot's {@link #copy} of a large value takes. By default the copy shares nearly all. */
-    public long copiedBytes() {
-        return 0;
-    }
-
     /** Estimated bytes of memory. Called after each change, unless {@link #quickFootprintBytes} is overridden. */
     public abstract long footprintBytes();
 

@@ -5,7 +5,6 @@ import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
-import dev.rondo.server.rdb.ValueParts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +32,7 @@ public interface ValueCodec<V> {
         return typeOf(value);
     }
 
+    /** Must not collect the encoding elsewhere first; see {@link RdbWriter#writeThrough}. */
     void write(V value, RdbWriter out);
 
     /** The id that begins each value, if the type byte is {@link ModuleId#RDB_TYPE}; otherwise null. */
@@ -44,14 +44,6 @@ public interface ValueCodec<V> {
     default void writeForNode(V value, RdbWriter out) {
         out.writeByte(typeOf(value));
         write(value, out);
-    }
-
-    /** As {@link #write}, for a snapshot's copy of a large value. By default there is only one part. */
-    default ValueParts parts(V value, RdbWriter out) {
-        return () -> {
-            write(value, out);
-            return false;
-        };
     }
 
     /** Begins to write a value in pieces; see {@link PieceWriter}. */

@@ -3,6 +3,8 @@ package dev.rondo.server.rdb;
 import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringBytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,17 +40,21 @@ public final class DumpPayload {
     public static ChunkedString inChunks(ChunkedString string, LongConsumer room) {
         RdbWriter part = new RdbWriter();
         part.writeByte(RdbReader.TYPE_STRING);
-        LargeStringWriter chunks = new LargeStringWriter(string, part);
-        room.accept(chunks.bodyBytes());
+        LargeStringWriter blocks = new LargeStringWriter(string::forEachRun, part);
+        room.accept(blocks.bodyBytes());
         ChunkedString payload = new ChunkedString();
-        long checksum = 0;
-        while (chunks.hasNext()) {
-            chunks.writeNext();
-            checksum = Crc64.update(checksum, part.array(), 0, part.size());
+        long[] checksum = {0};
+        RdbWriter.Drain toPayload = () -> {
+            checksum[0] = Crc64.update(checksum[0], part.array(), 0, part.size());
             payload.append(StringBytes.of(part.array(), 0, part.size()), ChunkPool.NONE);
             part.reset();
+        };
+        try {
+            part.writeThrough(toPayload, blocks::writeBody);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        payload.append(StringBytes.of(sealed(part, RdbWriter.VERSION, checksum)), ChunkPool.NONE);
+        payload.append(StringBytes.of(sealed(part, RdbWriter.VERSION, checksum[0])), ChunkPool.NONE);
         return payload;
     }
 

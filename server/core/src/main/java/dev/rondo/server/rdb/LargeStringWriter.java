@@ -1,85 +1,84 @@
 package dev.rondo.server.rdb;
 
 import dev.rondo.server.encoding.ChunkPool;
-import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes.RunVisitor;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Queue;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the RDB encoding of a large string chunk by chunk, so that it never has to be in one array. LZF blocks in a
- * row are one valid block. But the format needs their total size first. So a first pass compresses all chunks, and
- * keeps only the first few megabytes. Used by one thread at a time. The string must not change meanwhile.
+ * Writes the RDB encoding of a large string block by block, so that it never has to be in one array. LZF blocks in a
+ * row are one valid block. But the format needs their total size first. So a first pass compresses all blocks, and
+ * keeps only the first few megabytes. Used by one thread at a time.
  */
-public final class LargeStringWriter {
+final class LargeStringWriter {
+    private static final int BLOCK_BYTES = ChunkPool.LARGE_CHUNK_BYTES;
     private static final int MAX_KEPT_BYTES = 4 << 20;
 
-    private final ChunkedString string;
+    private final Consumer<RunVisitor> string;
     private final RdbWriter out;
-    private final @Nullable Lzf lzf; // null if the string is written as it is
     private final Queue<byte[]> firstBlocks = new ArrayDeque<>();
     private final byte[] block;
-    private final int bodyBytes;
-    private int position;
+    private @Nullable Lzf lzf; // null if the string is written as it is
+    private long length;
+    private long bodyBytes;
 
-    /** Writes the header of the string. */
-    public LargeStringWriter(ChunkedString string, RdbWriter out) {
+    /** Writes the header of the string; see {@link RdbWriter#writeRuns}. */
+    LargeStringWriter(Consumer<RunVisitor> string, RdbWriter out) {
         this.string = string;
         this.out = out;
-        Lzf offered = out.lzf();
-        block = new byte[offered == null ? 0 : (int) Lzf.maxCompressed(ChunkPool.LARGE_CHUNK_BYTES)];
-        long compressedBytes = offered == null ? Long.MAX_VALUE : measure(offered);
-        if (compressedBytes <= string.length() - RdbWriter.MIN_BYTES_SAVED) {
-            lzf = offered;
-            bodyBytes = (int) compressedBytes;
+        lzf = out.lzf();
+        block = new byte[lzf == null ? 0 : (int) Lzf.maxCompressed(BLOCK_BYTES)];
+        forEachBlock(this::measure);
+        if (lzf != null && bodyBytes <= length - RdbWriter.MIN_BYTES_SAVED && length <= RdbReader.MAX_ARRAY) {
             out.writeByte(RdbReader.ENCODED | RdbReader.ENCODED_LZF);
             out.writeLength(bodyBytes);
         } else {
             lzf = null;
-            bodyBytes = string.length();
+            bodyBytes = length;
             firstBlocks.clear();
         }
-        out.writeLength(string.length());
+        out.writeLength(length);
     }
 
-    private long measure(Lzf encoder) {
-        long total = 0;
-        for (int at = 0, count; at < string.length(); at += count) {
-            count = string.runAt(at, string.length());
-            int size = compress(encoder, at, count);
-            total += size;
-            if (total <= MAX_KEPT_BYTES) {
+    private void forEachBlock(RunVisitor visitor) {
+        string.accept((array, offset, count) -> {
+            for (int left = count; left > 0; left -= BLOCK_BYTES) {
+                visitor.run(array, offset + count - left, Math.min(left, BLOCK_BYTES));
+            }
+        });
+    }
+
+    private void measure(byte[] array, int offset, int count) {
+        length += count;
+        if (lzf != null) {
+            int size = lzf.compress(array, offset, offset + count, block);
+            bodyBytes += size;
+            if (bodyBytes <= MAX_KEPT_BYTES) {
                 firstBlocks.add(Arrays.copyOf(block, size));
             }
         }
-        return total;
-    }
-
-    private int compress(Lzf encoder, int at, int count) {
-        return encoder.compress(string.arrayAt(at), 0, count, block);
     }
 
     /** The number of bytes after the header. */
-    int bodyBytes() {
+    long bodyBytes() {
         return bodyBytes;
     }
 
-    public boolean hasNext() {
-        return position < string.length();
+    void writeBody() {
+        forEachBlock(this::write);
     }
 
-    /** Writes the next chunk. */
-    public void writeNext() {
-        int count = string.runAt(position, string.length());
+    private void write(byte[] array, int offset, int count) {
         if (lzf == null) {
-            out.writeBytes(string.arrayAt(position), 0, count);
+            out.writeBytes(array, offset, count);
         } else if (firstBlocks.isEmpty()) {
-            out.writeBytes(block, 0, compress(lzf, position, count));
+            out.writeBytes(block, 0, lzf.compress(array, offset, offset + count, block));
         } else {
             byte[] kept = firstBlocks.remove();
             out.writeBytes(kept, 0, kept.length);
         }
-        position += count;
     }
 }

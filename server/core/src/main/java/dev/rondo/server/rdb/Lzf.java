@@ -7,8 +7,6 @@ import com.ning.compress.lzf.LZFException;
 import com.ning.compress.lzf.impl.VanillaChunkDecoder;
 import com.ning.compress.lzf.impl.VanillaChunkEncoder;
 import dev.rondo.server.encoding.ChunkPool;
-import dev.rondo.server.encoding.ChunkedString;
-import dev.rondo.server.encoding.StringBytes;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -73,25 +71,49 @@ final class Lzf {
         }
     }
 
-    /** Expands the next {@code compressedBytes} of a reader to chunks. The library would need two whole arrays. */
-    static ChunkedString expand(RdbReader in, long compressedBytes, int length) throws RdbFormatException {
-        ChunkedString string = new ChunkedString();
-        byte[] window = new byte[ChunkPool.LARGE_CHUNK_BYTES];
-        int size = 0;
-        long end = in.remaining() - compressedBytes;
-        while (size < length - string.length()) {
-            if (size > window.length - MAX_MATCH) {
-                string.append(StringBytes.of(window, 0, size - MAX_DISTANCE), ChunkPool.NONE);
-                System.arraycopy(window, size - MAX_DISTANCE, window, 0, MAX_DISTANCE);
-                size = MAX_DISTANCE;
+    /** Expands the next bytes of a reader on demand. The library would need two whole arrays. */
+    static final class Expansion implements RdbReader.Source {
+        private final RdbReader in;
+        private final long end; // what is left of the reader after the compressed bytes
+        private final byte[] window = new byte[ChunkPool.LARGE_CHUNK_BYTES];
+        private int at;
+        private int size;
+        private long remaining;
+
+        Expansion(RdbReader in, long compressedBytes, long length) {
+            this.in = in;
+            this.end = in.remaining() - compressedBytes;
+            this.remaining = length;
+        }
+
+        @Override
+        public long remaining() {
+            return remaining;
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) throws RdbFormatException {
+            if (at == size) {
+                refill();
             }
-            size += expandNext(in, window, size);
+            int count = Math.min(length, size - at);
+            System.arraycopy(window, at, into, from, count);
+            at += count;
+            remaining -= count;
+            return count;
         }
-        if (size != length - string.length() || in.remaining() != end) {
-            throw invalid();
+
+        private void refill() throws RdbFormatException {
+            at = Math.min(size, MAX_DISTANCE);
+            System.arraycopy(window, size - at, window, 0, at);
+            size = at;
+            while (size - at < remaining && size <= window.length - MAX_MATCH) {
+                size += expandNext(in, window, size);
+            }
+            if (size - at > remaining || size - at == remaining && in.remaining() != end) {
+                throw invalid();
+            }
         }
-        string.append(StringBytes.of(window, 0, size), ChunkPool.NONE);
-        return string;
     }
 
     /** Expands one literal or one reference to {@code window[at..]}, and returns the number of its bytes. */

@@ -1,43 +1,50 @@
 package dev.rondo.server.rdb;
 
-import dev.rondo.server.encoding.ChunkedString;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.IntConsumer;
 
 /**
- * The encoding of a module value as it was at one moment. It shares the chunks of strings with the value, and copies
- * all other fields. So the value may change while the parts are written.
+ * The encoding of a module value in small parts. Strings in chunks and {@linkplain ModuleWriter#writeEach series} are
+ * encoded when their turn comes, and all other fields at once. The value must not change. Not thread-safe.
  */
-public final class ModuleParts implements ValueParts {
+public final class ModuleParts {
     private final RdbWriter out;
-    private final ArrayDeque<Run> runs = new ArrayDeque<>();
-    private @Nullable LargeStringWriter chunks;
+    private final ArrayDeque<Series> unwritten = new ArrayDeque<>();
+    private int next; // in the first series
 
-    /** Encoded fields, and the string that follows them. The last run has no string. */
-    private record Run(byte[] fields, @Nullable ChunkedString string) {}
+    private record Series(int count, IntConsumer writer) {}
 
+    /** Takes an empty writer. */
     public ModuleParts(ModuleId id, Consumer<ModuleWriter> saver, RdbWriter out) {
         this.out = out;
-        RdbWriter fields = RdbWriter.uncompressed();
-        ModuleWriter writer = new ModuleWriter(id, fields, string -> {
-            runs.add(new Run(fields.toByteArray(), string.share()));
-            fields.reset();
-        });
+        ModuleWriter writer = new ModuleWriter(id, out, this);
         saver.accept(writer);
         writer.end();
-        runs.add(new Run(fields.toByteArray(), null));
+        postponeWritten();
     }
 
-    @Override
-    public boolean writeNext() {
-        if (chunks != null && chunks.hasNext()) {
-            chunks.writeNext();
-            return true;
+    private void postponeWritten() {
+        byte[] fields = out.toByteArray();
+        out.reset();
+        unwritten.add(new Series(1, index -> out.writeBytes(fields, 0, fields.length)));
+    }
+
+    void postpone(int count, IntConsumer writer) {
+        if (count > 0) {
+            postponeWritten();
+            unwritten.add(new Series(count, writer));
         }
-        Run run = runs.remove();
-        out.writeBytes(run.fields, 0, run.fields.length);
-        chunks = run.string == null ? null : new LargeStringWriter(run.string, out);
-        return chunks != null;
+    }
+
+    /** Writes the next part. Returns false if nothing is left after it, and must not be called again then. */
+    public boolean writeNext() {
+        Series series = unwritten.element();
+        series.writer.accept(next++);
+        if (next == series.count) {
+            unwritten.remove();
+            next = 0;
+        }
+        return !unwritten.isEmpty();
     }
 }

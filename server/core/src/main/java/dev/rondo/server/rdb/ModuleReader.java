@@ -58,6 +58,12 @@ public final class ModuleReader {
         return small;
     }
 
+    /** Opens a string that need not fit into memory. The caller must read all of it before the next field. */
+    public RdbReader openString() throws RdbFormatException {
+        expect(ModuleWriter.STRING);
+        return in.openString();
+    }
+
     /** See {@link RdbReader#requireRoom}. */
     public void requireRoom(long bytes) {
         in.requireRoom(bytes);

@@ -2,7 +2,11 @@ package dev.rondo.server.rdb;
 
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.StringBytes;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the fields of one module value, as RedisModule_SaveSigned and its siblings do. An opcode precedes each field,
@@ -17,16 +21,16 @@ public final class ModuleWriter {
     static final int STRING = 5;
 
     private final RdbWriter out;
-    private final Consumer<ChunkedString> chunks;
+    private @Nullable ModuleParts parts; // null if fields are written at once
 
     /** Begins a value with its id. */
     public ModuleWriter(ModuleId id, RdbWriter out) {
-        this(id, out, out::writeString);
+        this(id, out, null);
     }
 
-    ModuleWriter(ModuleId id, RdbWriter out, Consumer<ChunkedString> chunks) {
+    ModuleWriter(ModuleId id, RdbWriter out, @Nullable ModuleParts parts) {
         this.out = out;
-        this.chunks = chunks;
+        this.parts = parts;
         out.writeLength(id.bits());
     }
 
@@ -53,16 +57,34 @@ public final class ModuleWriter {
 
     /** Writes a string that can be huge. Snapshots and full syncs share its chunks, and make no copy. */
     public void writeString(StringBytes value) {
-        if (value instanceof ChunkedString chunked) {
-            out.writeLength(STRING);
-            chunks.accept(chunked);
+        out.writeLength(STRING);
+        if (parts != null && value instanceof ChunkedString chunked && chunked.length() > 0) {
+            List<byte[]> chunks = chunked.sharePieces();
+            out.writeLength(chunked.length());
+            writeEach(chunks.size(), index -> out.writeBytes(chunks.get(index), 0, chunks.get(index).length));
         } else {
-            writeString(value.toByteArray());
+            out.writeString(value instanceof ChunkedString ? value : value.toByteArray());
+        }
+    }
+
+    /** See {@link RdbWriter#writeRuns}. A type that needs this must also have items of its own. */
+    public void writeRuns(Consumer<StringBytes.RunVisitor> string) {
+        out.writeLength(STRING);
+        out.writeRuns(string);
+    }
+
+    /** Writes a series that can be long. The function writes the fields for one index, perhaps later. */
+    public void writeEach(int count, IntConsumer writer) {
+        if (parts == null) {
+            IntStream.range(0, count).forEach(writer);
+        } else {
+            parts.postpone(count, writer);
         }
     }
 
     /** Ends the value. */
     public void end() {
         out.writeLength(END);
+        parts = null;
     }
 }

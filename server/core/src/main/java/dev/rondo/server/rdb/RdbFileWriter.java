@@ -90,7 +90,8 @@ public final class RdbFileWriter {
 
     /** Writes a key of the current database; see {@link RdbWriter#writeKey}. */
     public void key(byte[] key, long expireAtMs, Object value) throws IOException {
-        version = Math.max(version, buffer.writeKey(key, expireAtMs, value));
+        version = Math.max(version, buffer.beginKey(key, expireAtMs, value));
+        buffer.writeThrough(this::flush, () -> buffer.writeValue(value));
         if (buffer.size() >= BUFFER_BYTES) {
             flush();
         }

@@ -55,7 +55,7 @@ public final class RdbReader {
         long remaining();
 
         /** Reads at least one byte and at most {@code length} bytes. Must not be called at the end. */
-        int read(byte[] into, int from, int length) throws IOException;
+        int read(byte[] into, int from, int length) throws IOException, RdbFormatException;
     }
 
     private final @Nullable Source source; // null if the array has all bytes
@@ -75,8 +75,12 @@ public final class RdbReader {
     }
 
     public RdbReader(Source source) {
+        this(source, WINDOW_BYTES);
+    }
+
+    private RdbReader(Source source, int windowBytes) {
         this.source = source;
-        this.bytes = new byte[WINDOW_BYTES];
+        this.bytes = new byte[windowBytes];
     }
 
     /** Announces the memory that values will take beyond their encoded size. The receiver may throw. */
@@ -181,7 +185,13 @@ public final class RdbReader {
 
     /** Reads a string as bytes, whatever its encoding. */
     public byte[] readStringBytes() throws RdbFormatException {
-        return StringValue.bytes(readString(MAX_ARRAY));
+        Object string = beginString();
+        if (string instanceof Source large) {
+            byte[] all = new byte[checked(large.remaining())];
+            read(large, all, 0, all.length);
+            return all;
+        }
+        return StringValue.bytes(string);
     }
 
     /** Reads the number of elements that follow. Each element takes at least one byte. */
@@ -224,31 +234,68 @@ public final class RdbReader {
 
     /** Reads a string in the form in which the keyspace stores it. */
     public Object readString() throws RdbFormatException {
-        return readString(ChunkedString.MAX_SMALL_BYTES);
+        Object string = beginString();
+        if (string instanceof Source large) {
+            ChunkedString chunks = new ChunkedString();
+            new RdbReader(large, ChunkPool.LARGE_CHUNK_BYTES).appendTo(chunks, large.remaining());
+            return chunks;
+        }
+        return string;
     }
 
-    /** Reads a string of more than {@code maxArrayBytes} into chunks. */
-    private Object readString(int maxArrayBytes) throws RdbFormatException {
+    /** Returns a reader for the bytes of a string of any size. It must be at its end before this one goes on. */
+    RdbReader openString() throws RdbFormatException {
+        Object string = beginString();
+        if (string instanceof Source large) {
+            return new RdbReader(large);
+        }
+        byte[] small = StringValue.bytes(string);
+        return new RdbReader(small, 0, small.length);
+    }
+
+    /** Reads a small string. For a large one, reads only the header, and returns the {@link Source} of its bytes. */
+    private Object beginString() throws RdbFormatException {
         int first = readByte();
         if ((first & FORM_BITS) != ENCODED) {
             long length = length(first);
-            if (length <= maxArrayBytes) {
-                return StringValue.of(readBytes(length));
-            }
-            ChunkedString string = new ChunkedString();
-            appendTo(string, length);
-            return string;
+            return length <= ChunkedString.MAX_SMALL_BYTES ? StringValue.of(readBytes(length)) : sourceOfNext(length);
         }
         return switch (first & ~FORM_BITS) {
             case ENCODED_INT8 -> readLittleEndian(Byte.BYTES);
             case ENCODED_INT16 -> readLittleEndian(Short.BYTES);
             case ENCODED_INT32 -> readLittleEndian(Integer.BYTES);
-            case ENCODED_LZF -> readCompressed(maxArrayBytes);
+            case ENCODED_LZF -> beginCompressed();
             default -> throw new RdbFormatException("unknown string encoding " + first);
         };
     }
 
-    private Object readCompressed(int maxArrayBytes) throws RdbFormatException {
+    private Source sourceOfNext(long count) throws RdbFormatException {
+        long after = remaining() - count;
+        if (after < 0) {
+            throw truncated();
+        }
+        return new Source() {
+            @Override
+            public long remaining() {
+                return RdbReader.this.remaining() - after;
+            }
+
+            @Override
+            public int read(byte[] into, int from, int length) throws RdbFormatException {
+                return readSome(into, from, (int) Math.min(length, remaining()));
+            }
+        };
+    }
+
+    /** Reads at least one byte and at most {@code length} bytes. Returns their number. */
+    public int readSome(byte[] into, int from, int length) throws RdbFormatException {
+        require(1);
+        int count = Math.min(length, end - at);
+        readInto(into, from, count);
+        return count;
+    }
+
+    private Object beginCompressed() throws RdbFormatException {
         long compressedLength = readLength();
         long length = readLength();
         if (compressedLength < 0 || compressedLength > remaining()) {
@@ -258,8 +305,8 @@ public final class RdbReader {
             throw new RdbFormatException("impossible length " + length);
         }
         room.accept(length);
-        if (length > maxArrayBytes) {
-            return Lzf.expand(this, compressedLength, (int) length);
+        if (length > ChunkedString.MAX_SMALL_BYTES) {
+            return new Lzf.Expansion(this, compressedLength, length);
         }
         require(compressedLength);
         byte[] expanded = new byte[(int) length];

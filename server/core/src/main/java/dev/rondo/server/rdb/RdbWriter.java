@@ -2,9 +2,15 @@ package dev.rondo.server.rdb;
 
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.encoding.Listpack;
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.encoding.StringBytes.RunVisitor;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +27,23 @@ public final class RdbWriter {
     private static final int VERSION_WITH_ARRAYS = 14;
 
     private static final int SHORTEST_COMPRESSED = 21;
-    /** Compression can make a string longer, and the result must fit into an array. */
-    private static final int LONGEST_COMPRESSED = 2_000_000_000;
-
     static final int MIN_BYTES_SAVED = 4;
-    /** A larger array for compressed bytes is not kept for shorter strings. */
-    private static final int MAX_KEPT_BYTES = 1 << 20;
+    /** A longer string is written in blocks. */
+    private static final int MAX_AT_ONCE_BYTES = 1 << 20;
+
+    /** With a drain, the array does not grow if it has this many bytes. */
+    private static final int DRAINED_BYTES = 1 << 16;
 
     private static final int LONGEST_INTEGER_CHARS = 11;
 
+    /** Takes the written bytes away, and calls {@link #reset}. */
+    @FunctionalInterface
+    public interface Drain {
+        void run() throws IOException;
+    }
+
     private final Dialect dialect;
+    private @Nullable Drain drain;
     private byte[] buffer;
     private int size;
     private final @Nullable Lzf lzf; // null if nothing is compressed
@@ -74,6 +87,21 @@ public final class RdbWriter {
 
     public int size() {
         return size;
+    }
+
+    /**
+     * Runs code that writes to this writer, and calls the drain whenever the array is full. So a value of any type and
+     * size needs only a small array. The last bytes stay in it.
+     */
+    public void writeThrough(Drain newDrain, Runnable writing) throws IOException {
+        drain = newDrain;
+        try {
+            writing.run();
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        } finally {
+            drain = null;
+        }
     }
 
     /** Discards the written bytes. */
@@ -167,7 +195,7 @@ public final class RdbWriter {
             writeString(pack.withShortBackLengths());
             return;
         }
-        if (lzf != null) {
+        if (lzf != null || drain != null && pack.sizeBytes() > MAX_AT_ONCE_BYTES) {
             writeString(pack.toByteArray());
             return;
         }
@@ -193,15 +221,20 @@ public final class RdbWriter {
             return;
         }
         if (string instanceof ChunkedString chunked && (chunked.isLarge() || lzf == null)) {
-            LargeStringWriter chunks = new LargeStringWriter(chunked, this);
-            ensure(chunks.bodyBytes());
-            while (chunks.hasNext()) {
-                chunks.writeNext();
-            }
+            writeRuns(chunked::forEachRun);
         } else {
             byte[] bytes = StringValue.bytes(string);
             writeString(bytes, 0, bytes.length);
         }
+    }
+
+    /** Writes a string that need not be in memory. It is asked twice for its bytes, and must give the same runs. */
+    void writeRuns(Consumer<RunVisitor> string) {
+        LargeStringWriter blocks = new LargeStringWriter(string, this);
+        if (drain == null) {
+            ensure(blocks.bodyBytes());
+        }
+        blocks.writeBody();
     }
 
     /** The compressor; null if this writer does not compress. */
@@ -209,7 +242,8 @@ public final class RdbWriter {
         return lzf;
     }
 
-    private void writeString(byte[] bytes, int from, int to) {
+    /** Writes {@code bytes[from..to)} as a string. */
+    public void writeString(byte[] bytes, int from, int to) {
         int length = to - from;
         if (length <= LONGEST_INTEGER_CHARS && Ascii.isLong(bytes, from, to)) {
             long number = Ascii.toLong(bytes, from, to);
@@ -218,7 +252,9 @@ public final class RdbWriter {
                 return;
             }
         }
-        if (lzf == null
+        if (length > MAX_AT_ONCE_BYTES) {
+            writeRuns(StringBytes.of(bytes, from, length)::forEachRun);
+        } else if (lzf == null
                 || length < SHORTEST_COMPRESSED
                 || !odds.shouldTry(length)
                 || !writeCompressed(lzf, bytes, from, length)) {
@@ -245,11 +281,8 @@ public final class RdbWriter {
     }
 
     private boolean writeCompressed(Lzf lzf, byte[] bytes, int from, int length) {
-        if (length > LONGEST_COMPRESSED) {
-            return false;
-        }
         int maxBytes = (int) Lzf.maxCompressed(length);
-        if (compressed.length < maxBytes || compressed.length > Math.max(maxBytes, MAX_KEPT_BYTES)) {
+        if (compressed.length < maxBytes) {
             compressed = new byte[maxBytes];
         }
         int compressedLength = lzf.compress(bytes, from, from + length, compressed);
@@ -304,13 +337,26 @@ public final class RdbWriter {
         }
     }
 
-    private void ensure(int more) {
+    private void ensure(long more) {
         if (buffer.length - size < more) {
-            long needed = (long) size + more;
-            if (needed > Integer.MAX_VALUE - 16) {
-                throw new OutOfMemoryError("value larger than 2 GB");
+            makeRoom(more);
+        }
+    }
+
+    private void makeRoom(long more) {
+        if (drain != null && size >= DRAINED_BYTES) {
+            try {
+                drain.run();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
-            buffer = Arrays.copyOf(buffer, (int) Math.min(Integer.MAX_VALUE - 16, Math.max(needed, 2L * size)));
+        }
+        long needed = size + more;
+        if (needed > RdbReader.MAX_ARRAY) {
+            throw new OutOfMemoryError("value larger than 2 GB");
+        }
+        if (needed > buffer.length) {
+            buffer = Arrays.copyOf(buffer, (int) Math.min(RdbReader.MAX_ARRAY, Math.max(needed, 2L * size)));
         }
     }
 }

@@ -20,7 +20,7 @@ class ModulePartsTest {
         ChunkedString string = new ChunkedString();
         string.append(StringBytes.of(bytes), ChunkPool.NONE);
         RdbWriter out = new RdbWriter();
-        ValueParts parts = new ModuleParts(
+        ModuleParts parts = new ModuleParts(
                 new ModuleId("test-type", 0),
                 fields -> {
                     fields.writeString(string);

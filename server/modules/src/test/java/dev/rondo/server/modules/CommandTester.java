@@ -29,7 +29,6 @@ import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
-import dev.rondo.server.rdb.ValueParts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyReader;
 import dev.rondo.server.resp.ReplyWriter;
@@ -172,10 +171,7 @@ public final class CommandTester {
 
     private Object throughSnapshot(Value copy) throws RdbFormatException {
         RdbWriter file = new RdbWriter();
-        ValueParts parts = DataType.of(copy).codec().parts(copy, file);
-        for (boolean hasMore = true; hasMore; ) {
-            hasMore = parts.writeNext();
-        }
+        file.writeValue(copy);
         return new RdbReader(file.array(), 0, file.size()).readValue(copy.rdbType(), types);
     }
 

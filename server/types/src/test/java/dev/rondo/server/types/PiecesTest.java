@@ -20,6 +20,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.hash.HashValue;
 import dev.rondo.server.types.list.ListValue;
 import dev.rondo.server.types.set.SetValue;
+import dev.rondo.server.types.stream.StreamConsumer;
 import dev.rondo.server.types.stream.StreamGroup;
 import dev.rondo.server.types.stream.StreamId;
 import dev.rondo.server.types.stream.StreamValue;
@@ -58,7 +59,10 @@ class PiecesTest {
         }
         if (value instanceof StreamValue stream) {
             StreamGroup group = stream.addGroup(Ascii.bytes("group"), stream.firstId(), 1);
-            group.assign(stream.firstId(), group.addConsumer(Ascii.bytes("consumer"), 5), 6, 7);
+            StreamConsumer consumer = group.addConsumer(Ascii.bytes("consumer"), 5);
+            for (int i = 1; i <= elements; i++) {
+                group.assign(new StreamId(i, 0), consumer, 6, 7);
+            }
             group.release(stream.topId(), 2);
             stream.editProducers().added(3);
         }
@@ -110,6 +114,12 @@ class PiecesTest {
                 sorted.removeRange(random.nextInt(sorted.count() - 2), 2);
             } else if (value instanceof StreamValue stream) {
                 stream.delete(new StreamId(random.nextInt(ELEMENTS), 0));
+                StreamGroup group = stream.groups().iterator().next();
+                StreamConsumer other = group.addConsumer(Ascii.decimal(i), 8);
+                group.acknowledge(new StreamId(i, 0));
+                group.assign(stream.lastId(), other, 9, 1);
+                group.assign(new StreamId(random.nextInt(ELEMENTS), random.nextInt(2)), other, 9, 2);
+                group.release(new StreamId(random.nextInt(ELEMENTS), 0), 3);
             }
         }
     }

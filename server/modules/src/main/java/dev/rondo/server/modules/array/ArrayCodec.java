@@ -7,7 +7,6 @@ import dev.rondo.server.modules.array.ArrayValue.Element;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
-import dev.rondo.server.rdb.ValueParts;
 import dev.rondo.server.resp.Ascii;
 import java.util.Iterator;
 import java.util.List;
@@ -54,12 +53,6 @@ final class ArrayCodec implements ValueCodec<ArrayValue> {
     public void write(ArrayValue array, RdbWriter out) {
         writeHeader(array, out);
         array.in(Range.ALL).forEach(element -> writeElement(element, out));
-    }
-
-    @Override
-    public ValueParts parts(ArrayValue array, RdbWriter out) {
-        Writer items = new Writer(array);
-        return () -> items.writeNext(out, Integer.MAX_VALUE);
     }
 
     @Override

@@ -69,11 +69,6 @@ final class ArrayValue extends Value {
         return copy;
     }
 
-    @Override
-    public long copiedBytes() {
-        return MAP_ENTRY_BYTES * slices.size();
-    }
-
     int sliceCount() {
         return slices.size();
     }

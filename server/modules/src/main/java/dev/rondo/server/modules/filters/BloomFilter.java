@@ -129,11 +129,6 @@ final class BloomFilter extends Value implements FieldWriter.Source {
     }
 
     @Override
-    public long copiedBytes() {
-        return tables().stream().mapToLong(Table::copiedBytes).sum();
-    }
-
-    @Override
     public void save(FieldWriter out) {
         scheme.save(this, out);
     }

@@ -215,11 +215,6 @@ final class CuckooFilter extends Value implements FieldWriter.Source {
     }
 
     @Override
-    public long copiedBytes() {
-        return tables().stream().mapToLong(Table::copiedBytes).sum();
-    }
-
-    @Override
     public void save(FieldWriter out) {
         out.writeLong(layers.size());
         out.writeLong(shape.buckets());

@@ -3,6 +3,8 @@ package dev.rondo.server.modules.filters;
 import dev.rondo.server.datatype.ValueDigest;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.rdb.ModuleWriter;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /** Takes the fields of a value. The RDB form and the digest get the same fields, so neither can miss any state. */
 interface FieldWriter {
@@ -17,7 +19,17 @@ interface FieldWriter {
 
     void writeString(StringBytes value);
 
+    /** See {@link ModuleWriter#writeEach}. */
+    default void writeEach(int count, IntConsumer writer) {
+        IntStream.range(0, count).forEach(writer);
+    }
+
     record ToRdb(ModuleWriter out) implements FieldWriter {
+        @Override
+        public void writeEach(int count, IntConsumer writer) {
+            out.writeEach(count, writer);
+        }
+
         @Override
         public void writeLong(long value) {
             out.writeLong(value);

@@ -27,6 +27,7 @@ final class TDigest extends Value implements FieldWriter.Source {
     private final int compression;
     private double[] means = {};
     private long[] weights = {};
+    private boolean sharesArrays; // with a copy
     private int centroids;
     private long observations;
     private long compressions;
@@ -96,10 +97,11 @@ final class TDigest extends Value implements FieldWriter.Source {
 
     private void insert(double[] sorted, IntToLongFunction weightAt, int count) {
         int length = lengthFor((long) centroids + count);
-        if (length > means.length) {
+        if (length > means.length || sharesArrays) {
             long[] longer = Arrays.copyOf(weights, length);
             means = Arrays.copyOf(means, length);
             weights = longer;
+            sharesArrays = false;
         }
         for (int from = 0, to; from < count; from = to) {
             if (centroids >= capacity() - 1) {
@@ -191,19 +193,16 @@ final class TDigest extends Value implements FieldWriter.Source {
     @Override
     public TDigest copy() {
         TDigest copy = new TDigest(compression);
-        copy.means = Arrays.copyOf(means, centroids);
-        copy.weights = Arrays.copyOf(weights, centroids);
+        copy.means = means;
+        copy.weights = weights;
+        copy.sharesArrays = true;
+        sharesArrays = true;
         copy.centroids = centroids;
         copy.observations = observations;
         copy.compressions = compressions;
         copy.min = min;
         copy.max = max;
         return copy;
-    }
-
-    @Override
-    public long copiedBytes() {
-        return footprintBytes();
     }
 
     @Override
@@ -217,8 +216,8 @@ final class TDigest extends Value implements FieldWriter.Source {
         out.writeLong(compressions);
         out.writeDouble((double) observations);
         out.writeDouble(0); // the weight of the buffer
-        Arrays.stream(means, 0, centroids).forEach(out::writeDouble);
-        Arrays.stream(weights, 0, centroids).asDoubleStream().forEach(out::writeDouble);
+        out.writeEach(centroids, index -> out.writeDouble(means[index]));
+        out.writeEach(centroids, index -> out.writeDouble((double) weights[index]));
     }
 
     static TDigest load(ModuleReader in) throws RdbFormatException {

@@ -91,9 +91,4 @@ final class Table {
     Table copy() {
         return new Table(bytes instanceof ChunkedString chunks ? chunks.share() : StringBytes.of(bytes.toByteArray()));
     }
-
-    /** The memory that {@link #copy} does not share. */
-    long copiedBytes() {
-        return bytes instanceof ChunkedString ? 0 : length();
-    }
 }

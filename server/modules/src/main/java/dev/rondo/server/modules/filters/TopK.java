@@ -176,22 +176,17 @@ final class TopK extends Value implements FieldWriter.Source {
     }
 
     @Override
-    public long copiedBytes() {
-        return top.footprintBytes();
-    }
-
-    @Override
     public void save(FieldWriter out) {
         out.writeLong(top.capacity());
         grid.save(out);
         out.writeDouble(decay);
         out.writeString(cells.bytes());
         out.writeString(StringBytes.of(places()));
-        for (int place = 0; place < top.capacity(); place++) {
+        out.writeEach(top.capacity(), place -> {
             TopItems.Item item = top.at(place);
             byte[] name = item == null ? new byte[0] : item.name();
             out.writeString(StringBytes.of(Arrays.copyOf(name, name.length + 1))); // as a string of C
-        }
+        });
     }
 
     private byte[] places() {

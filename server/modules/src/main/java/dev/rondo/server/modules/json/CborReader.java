@@ -1,7 +1,7 @@
 package dev.rondo.server.modules.json;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,22 +32,22 @@ final class CborReader {
     private static final Set<Long> UNSIGNED_TAGS = Set.of(64L, 69L, 70L, 71L);
     private static final Set<Long> SIGNED_TAGS = Set.of(72L, 77L, 78L, 79L);
 
-    private final ByteBuffer in;
+    private final RdbReader in;
     private final Budget budget;
 
-    private CborReader(byte[] bytes, Budget budget) {
-        this.in = ByteBuffer.wrap(bytes);
+    private CborReader(RdbReader in, Budget budget) {
+        this.in = in;
         this.budget = budget;
     }
 
-    static Object read(byte[] bytes, int maxDepth, Budget budget) throws MalformedJsonException {
-        CborReader reader = new CborReader(bytes, budget);
+    static Object read(RdbReader in, int maxDepth, Budget budget) throws MalformedJsonException, RdbFormatException {
+        CborReader reader = new CborReader(in, budget);
         Object root = reader.value(maxDepth);
-        require(!reader.in.hasRemaining());
+        require(in.remaining() == 0);
         return root;
     }
 
-    private Object value(int levels) throws MalformedJsonException {
+    private Object value(int levels) throws MalformedJsonException, RdbFormatException {
         int head = (int) bigEndian(1);
         long argument = argument(head);
         Object value =
@@ -59,7 +59,7 @@ final class CborReader {
                     }
                     case BYTES -> throw invalid();
                     case TEXT -> text(count(argument));
-                    case ARRAY -> JsonArray.of(items(count(argument), false, JsonDocument.descend(levels)));
+                    case ARRAY -> items(count(argument), false, JsonDocument.descend(levels));
                     case MAP -> JsonObject.of(items(count(argument), true, JsonDocument.descend(levels)));
                     case TAG -> {
                         require(levels > 0);
@@ -83,14 +83,14 @@ final class CborReader {
         };
     }
 
-    private byte[] text(int length) throws MalformedJsonException {
-        byte[] utf8 = new byte[length];
-        in.get(utf8);
+    private byte[] text(int length) throws MalformedJsonException, RdbFormatException {
+        byte[] utf8 = in.readBytes(length);
         return JsonStrings.checked(utf8, budget);
     }
 
-    private List<Object> items(int count, boolean haveNames, int levels) throws MalformedJsonException {
-        List<Object> items = new ArrayList<>();
+    private JsonArray items(int count, boolean haveNames, int levels)
+            throws MalformedJsonException, RdbFormatException {
+        JsonArray.Builder items = new JsonArray.Builder();
         for (int i = 0; i < count; i++) {
             if (haveNames) {
                 Object name = value(0);
@@ -99,10 +99,10 @@ final class CborReader {
             }
             items.add(value(levels));
         }
-        return items;
+        return items.build();
     }
 
-    private JsonArray typedArray(long tag) throws MalformedJsonException {
+    private JsonArray typedArray(long tag) throws MalformedJsonException, RdbFormatException {
         FloatType floats = FLOAT_TAGS.get(tag);
         boolean isSigned = SIGNED_TAGS.contains(tag);
         require(floats != null || isSigned || UNSIGNED_TAGS.contains(tag));
@@ -111,7 +111,7 @@ final class CborReader {
         int head = (int) bigEndian(1);
         int length = count(argument(head));
         require(MAJORS.get(head >>> INFO_BITS) == Major.BYTES && length % width == 0);
-        List<Object> numbers = new ArrayList<>();
+        JsonArray.Builder numbers = new JsonArray.Builder();
         for (int at = 0; at < length; at += width) {
             long highBits = Long.reverseBytes(bigEndian(width));
             if (floats != null) {
@@ -121,25 +121,25 @@ final class CborReader {
                         isSigned ? highBits >> unusedBits : JsonNumbers.unsigned(highBits >>> unusedBits)));
             }
         }
-        return JsonArray.of(numbers);
+        return numbers.build();
     }
 
-    private long argument(int head) throws MalformedJsonException {
+    private long argument(int head) throws MalformedJsonException, RdbFormatException {
         int info = head & INFO_MASK;
         require(info <= EIGHT_BYTES_FOLLOW);
         return info < ONE_BYTE_FOLLOWS ? info : bigEndian(1 << info - ONE_BYTE_FOLLOWS);
     }
 
-    private long bigEndian(int bytes) throws MalformedJsonException {
+    private long bigEndian(int bytes) throws MalformedJsonException, RdbFormatException {
         long value = 0;
         for (int left = count(bytes); left > 0; left--) {
-            value = value << Byte.SIZE | in.get() & 0xff;
+            value = value << Byte.SIZE | in.readByte();
         }
         return value;
     }
 
     private int count(long claimed) throws MalformedJsonException {
-        require(claimed >= 0 && claimed <= in.remaining());
+        require(claimed >= 0 && claimed <= Math.min(in.remaining(), RdbReader.MAX_ARRAY));
         return (int) claimed;
     }
 

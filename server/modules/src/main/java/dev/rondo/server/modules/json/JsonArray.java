@@ -36,6 +36,31 @@ final class JsonArray extends Container {
         depth = ends == null ? deepest + 1 : deepest;
     }
 
+    /** Collects values. A list of all of them could take more memory than the array itself. */
+    static final class Builder {
+        private final List<JsonArray> leaves = new ArrayList<>();
+        private final List<Object> rest = new ArrayList<>();
+
+        void add(Object value) {
+            rest.add(value);
+            if (rest.size() == MAX_ITEMS) {
+                packRest();
+            }
+        }
+
+        private void packRest() {
+            leaves.add(new JsonArray(rest.toArray(), null));
+            rest.clear();
+        }
+
+        JsonArray build() {
+            if (!rest.isEmpty()) {
+                packRest();
+            }
+            return rootOf(leaves);
+        }
+    }
+
     static JsonArray of(List<?> values) {
         return rootOf(pack(values, true));
     }

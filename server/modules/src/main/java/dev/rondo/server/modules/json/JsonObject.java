@@ -25,7 +25,11 @@ final class JsonObject extends Container {
 
     /** Takes names and values in turns. A name that comes again keeps its first position, and gets the last value. */
     static JsonObject of(List<Object> members) {
-        JsonObject all = indexed(JsonArray.of(members));
+        return of(JsonArray.of(members));
+    }
+
+    static JsonObject of(JsonArray members) {
+        JsonObject all = indexed(members);
         for (int i = 1; i < all.size(); i++) {
             if (all.find(all.name(i)) != i) {
                 return all.distinct();
@@ -54,6 +58,11 @@ final class JsonObject extends Container {
     @Override
     int size() {
         return members.size() / 2;
+    }
+
+    /** Names and values in turns. */
+    JsonArray members() {
+        return members;
     }
 
     byte[] name(int position) {

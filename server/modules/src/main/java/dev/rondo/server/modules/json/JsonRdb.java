@@ -1,11 +1,10 @@
 package dev.rondo.server.modules.json;
 
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.rdb.ModuleReader;
 import dev.rondo.server.rdb.ModuleWriter;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -50,7 +49,11 @@ final class JsonRdb {
     }
 
     static void save(JsonDocument document, ModuleWriter out) {
-        out.writeString(JsonWriter.text(document.root()));
+        if (document.footprintBytes() <= ChunkedString.MAX_SMALL_BYTES) {
+            out.writeString(JsonWriter.text(document.root()));
+        } else {
+            out.writeRuns(runs -> JsonWriter.forEachRun(document.root(), runs));
+        }
     }
 
     static JsonDocument load(ModuleReader in) throws RdbFormatException {
@@ -65,7 +68,7 @@ final class JsonRdb {
         return switch (in.version()) {
             case 0 -> requireSavable(tagged(levels));
             case 2, 3 -> text(levels);
-            case 4 -> requireSavable(CborReader.read(in.readString(), levels, budget));
+            case 4 -> requireSavable(CborReader.read(in.openString(), levels, budget));
             default -> throw new MalformedJsonException("unknown version " + in.version());
         };
     }
@@ -79,7 +82,7 @@ final class JsonRdb {
     }
 
     private Object text(int levels) throws RdbFormatException, MalformedJsonException {
-        Object root = new JsonReader(budget, null).read(in.readString(), levels);
+        Object root = new JsonReader(budget, null).read(in.openString(), levels);
         if (in.version() == 2 && in.readLong() != 0) {
             in.readString();
             in.readString();
@@ -99,14 +102,14 @@ final class JsonRdb {
                     case BOOLEAN -> Ascii.string(in.readString()).equals("1");
                     case NUMBER -> tag == INTEGER_TAG ? (Object) in.readLong() : JsonNumbers.finite(in.readDouble());
                     case STRING -> JsonStrings.checked(in.readString(), budget);
-                    case ARRAY -> JsonArray.of(items(false, JsonDocument.descend(levels)));
+                    case ARRAY -> items(false, JsonDocument.descend(levels));
                     case OBJECT -> JsonObject.of(items(true, JsonDocument.descend(levels)));
                 };
         return budget.built(value);
     }
 
-    private List<Object> items(boolean haveNames, int levels) throws RdbFormatException, MalformedJsonException {
-        List<Object> items = new ArrayList<>();
+    private JsonArray items(boolean haveNames, int levels) throws RdbFormatException, MalformedJsonException {
+        JsonArray.Builder items = new JsonArray.Builder();
         for (int left = in.readCount(); left > 0; left--) {
             if (haveNames) {
                 if (in.readLong() != MEMBER_TAG) {
@@ -116,6 +119,6 @@ final class JsonRdb {
             }
             items.add(tagged(levels));
         }
-        return items;
+        return items.build();
     }
 }

@@ -7,15 +7,17 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a tree from JSON text, with Jackson's streaming parser. */
@@ -51,13 +53,50 @@ final class JsonReader {
         }
     }
 
+    /** Reads all that is left of a reader, and never has the whole text in memory. */
+    Object read(RdbReader text, int maxDepth) throws MalformedJsonException, RdbFormatException {
+        if (text.remaining() <= MAX_DECODED_AT_ONCE) {
+            return read(text.readBytes(text.remaining()), maxDepth);
+        }
+        try (JsonParser parser = open(streamOf(text))) {
+            return document(parser, maxDepth);
+        } catch (CharacterCodingException e) {
+            throw new MalformedJsonException(JsonStrings.NOT_UTF_8);
+        } catch (IOException e) {
+            throw new RdbFormatException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static InputStream streamOf(RdbReader text) {
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                byte[] one = new byte[1];
+                return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+            }
+
+            @Override
+            public int read(byte[] into, int from, int length) throws IOException {
+                try {
+                    return text.remaining() == 0 ? -1 : text.readSome(into, from, length);
+                } catch (RdbFormatException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            }
+        };
+    }
+
     /** Jackson gets chars, because its own decoder accepts UTF-16 and some invalid UTF-8. */
     private JsonParser open(byte[] text) throws IOException, MalformedJsonException {
         if (text.length <= MAX_DECODED_AT_ONCE) {
             CharBuffer chars = JsonStrings.decode(text);
             return FACTORY.createParser(chars.array(), 0, chars.limit());
         }
-        return FACTORY.createParser(new InputStreamReader(new ByteArrayInputStream(text), UTF_8.newDecoder()) {
+        return open(new ByteArrayInputStream(text));
+    }
+
+    private JsonParser open(InputStream text) throws IOException {
+        return FACTORY.createParser(new InputStreamReader(text, UTF_8.newDecoder()) {
             @Override
             public int read(char[] into, int offset, int length) throws IOException {
                 tokenChars += length;
@@ -92,7 +131,7 @@ final class JsonReader {
         Object value =
                 switch (parser.currentToken()) {
                     case START_OBJECT -> JsonObject.of(items(parser, levels));
-                    case START_ARRAY -> JsonArray.of(rounded(items(parser, levels)));
+                    case START_ARRAY -> rounded(items(parser, levels));
                     case FIELD_NAME, VALUE_STRING -> string(parser.getText());
                     case VALUE_NUMBER_INT -> integer(parser);
                     case VALUE_NUMBER_FLOAT -> JsonNumbers.finite(parser.getDoubleValue());
@@ -102,22 +141,24 @@ final class JsonReader {
         return budget.built(value);
     }
 
-    private List<Object> items(JsonParser parser, int levels) throws IOException, MalformedJsonException {
+    private JsonArray items(JsonParser parser, int levels) throws IOException, MalformedJsonException {
         int below = JsonDocument.descend(levels);
-        List<Object> items = new ArrayList<>();
+        JsonArray.Builder items = new JsonArray.Builder();
         while (!parser.nextToken().isStructEnd()) {
             items.add(value(parser, below));
         }
-        return items;
+        return items.build();
     }
 
-    private List<Object> rounded(List<Object> values) throws MalformedJsonException {
-        if (floats != null && values.stream().allMatch(Number.class::isInstance)) {
-            for (int i = 0; i < values.size(); i++) {
-                values.set(i, floats.shown(((Number) values.get(i)).doubleValue()));
-            }
+    private JsonArray rounded(JsonArray values) throws MalformedJsonException {
+        if (floats == null || !IntStream.range(0, values.size()).allMatch(i -> values.get(i) instanceof Number)) {
+            return values;
         }
-        return values;
+        JsonArray.Builder rounded = new JsonArray.Builder();
+        for (int i = 0; i < values.size(); i++) {
+            rounded.add(floats.shown(((Number) values.get(i)).doubleValue()));
+        }
+        return rounded.build();
     }
 
     private byte[] string(String text) throws MalformedJsonException {

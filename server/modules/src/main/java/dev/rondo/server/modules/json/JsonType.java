@@ -4,10 +4,9 @@ import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.TypeDefinition;
-import dev.rondo.server.datatype.ModuleCodec;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.datatype.ValueDigest;
-import dev.rondo.server.rdb.ModuleId;
+import dev.rondo.server.encoding.StringBytes;
 import java.util.List;
 
 /** JSON documents, under the names that Redis's module has. */
@@ -16,8 +15,7 @@ public enum JsonType implements TypeDefinition<JsonDocument> {
 
     private static final String NAME = "ReJSON-RL";
     private static final RedisModule MODULE = new RedisModule("ReJSON", RedisModule.BUNDLED_VERSION);
-    private static final ValueCodec<JsonDocument> CODEC = new ModuleCodec<>(
-            new ModuleId(NAME, JsonRdb.WRITTEN_VERSION), JsonRdb.NEWEST_VERSION, JsonRdb::save, JsonRdb::load);
+    private static final ValueCodec<JsonDocument> CODEC = new JsonCodec(NAME);
 
     @Override
     public String redisName() {
@@ -41,7 +39,8 @@ public enum JsonType implements TypeDefinition<JsonDocument> {
 
     @Override
     public void digest(JsonDocument document, ValueDigest digest) {
-        digest.string(JsonWriter.text(document.root()));
+        JsonWriter.forEachRun(
+                document.root(), (array, from, count) -> digest.string(StringBytes.of(array, from, count)));
     }
 
     @Override

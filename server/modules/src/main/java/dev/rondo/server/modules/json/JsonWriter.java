@@ -6,7 +6,7 @@ import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 
-/** Writes a tree as JSON text. A long text is in chunks, which replies and snapshots take without a copy. */
+/** Writes a tree as JSON text. A long text is in chunks, which replies take without a copy. */
 final class JsonWriter {
     private static final int FIRST_BUFFER_BYTES = 64;
     private static final int MAX_BUFFER_BYTES = 16 * 1024;
@@ -18,11 +18,12 @@ final class JsonWriter {
 
     private final Layout layout;
     private final Budget budget;
-    private final ChunkedString flushed = new ChunkedString();
+    private final StringBytes.RunVisitor out;
     private byte[] buffer = new byte[FIRST_BUFFER_BYTES];
     private int size;
 
-    private JsonWriter(Layout layout, Budget budget) {
+    private JsonWriter(Layout layout, Budget budget, StringBytes.RunVisitor out) {
+        this.out = out;
         this.layout = layout;
         this.budget = budget;
     }
@@ -32,13 +33,25 @@ final class JsonWriter {
     }
 
     static StringBytes text(Object value, Layout layout, Budget budget) {
-        JsonWriter writer = new JsonWriter(layout, budget);
+        ChunkedString flushed = new ChunkedString();
+        JsonWriter writer = new JsonWriter(layout, budget, (array, offset, count) -> {
+            JsonDocument.requireSize(((long) flushed.length() + count) * 2 / 3); // "false," has 6 bytes, and takes 4
+            budget.allocate(count);
+            flushed.append(StringBytes.of(array, offset, count), ChunkPool.NONE);
+        });
         writer.value(value, 0);
-        if (writer.flushed.length() == 0) {
+        if (flushed.length() == 0) {
             return StringBytes.of(writer.buffer, 0, writer.size);
         }
         writer.flush();
-        return writer.flushed;
+        return flushed;
+    }
+
+    /** Passes the compact text on, and keeps none of it. Equal texts have equal runs. */
+    static void forEachRun(Object value, StringBytes.RunVisitor out) {
+        JsonWriter writer = new JsonWriter(Layout.COMPACT, Budget.ofMemory(bytes -> {}), out);
+        writer.value(value, 0);
+        writer.flush();
     }
 
     private void value(Object value, int level) {
@@ -114,9 +127,7 @@ final class JsonWriter {
     }
 
     private void flush() {
-        JsonDocument.requireSize(((long) flushed.length() + size) * 2 / 3); // "false," has 6 bytes, and takes 4
-        budget.allocate(size);
-        flushed.append(StringBytes.of(buffer, 0, size), ChunkPool.NONE);
+        out.run(buffer, 0, size);
         size = 0;
     }
 }

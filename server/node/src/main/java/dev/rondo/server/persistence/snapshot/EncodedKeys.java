@@ -1,6 +1,5 @@
 package dev.rondo.server.persistence.snapshot;
 
-import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.FrozenMembers;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
@@ -12,9 +11,7 @@ import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.rdb.UnloadableValueException;
-import dev.rondo.server.rdb.ValueParts;
 import java.io.IOException;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +35,7 @@ final class EncodedKeys {
                 return new UnloadableCopy(entry.name(), unloadable, entry.version());
             }
             if (value instanceof ChunkedString string && string.isLarge()) {
-                return new LargeStringCopy(entry, string);
+                return new SharingCopy(entry, string.share());
             }
             if (StringValue.isString(value)) {
                 return new StringCopy(entry.name(), entry.expireAtMs(), StringValue.copy(value), entry.version());
@@ -46,7 +43,7 @@ final class EncodedKeys {
             if (value instanceof Value collection && isLarge(collection)) {
                 FrozenMembers<?> members = FrozenMembers.of(entry.name(), entry.expireAtMs(), collection, dialect);
                 return members == null // the copy of a list or stream shares its nodes
-                        ? new CollectionCopy(entry, collection)
+                        ? new SharingCopy(entry, collection.copy())
                         : new LargeCopy(slot, collection, members, entry.version());
             }
             RdbWriter bytes = new RdbWriter(dialect, false);
@@ -60,7 +57,7 @@ final class EncodedKeys {
         /** Writes the key or its start, and returns the RDB version that a reader must support. */
         int writeTo(RdbWriter keys);
 
-        /** Writes a little more of the key. Returns false if nothing is left. */
+        /** Writes more of the key, without a lock, because the writer may drain. Returns false at the end. */
         default boolean writeMore(RdbWriter keys) {
             return false;
         }
@@ -95,41 +92,21 @@ final class EncodedKeys {
         }
     }
 
-    /** A large value that nobody changes. It is encoded later, in parts and without the lock. */
-    private static final class CollectionCopy implements Copy {
-        private final byte[] key;
-        private final long expireAtMs;
-        private final long version;
-        private final Value value;
-        private @Nullable ValueParts parts;
-
-        CollectionCopy(Entry entry, Value original) {
-            key = entry.name();
-            expireAtMs = entry.expireAtMs();
-            version = entry.version();
-            value = original.copy();
-        }
-
-        @Override
-        public long version() {
-            return version;
-        }
-
-        @Override
-        public long ownBytes() {
-            return Footprint.ofEntries(1) + key.length + value.copiedBytes();
+    /** A copy of a large value that shares its parts with the key. It is encoded later, without the lock. */
+    private record SharingCopy(byte[] key, long expireAtMs, long version, Object value) implements Copy {
+        SharingCopy(Entry entry, Object value) {
+            this(entry.name(), entry.expireAtMs(), entry.version(), value);
         }
 
         @Override
         public int writeTo(RdbWriter keys) {
-            int ofKey = keys.beginKey(key, expireAtMs, value);
-            parts = DataType.of(value).codec().parts(value, keys);
-            return ofKey;
+            return keys.beginKey(key, expireAtMs, value);
         }
 
         @Override
         public boolean writeMore(RdbWriter keys) {
-            return Objects.requireNonNull(parts).writeNext();
+            keys.writeValue(value);
+            return false;
         }
     }
 
@@ -189,9 +166,11 @@ final class EncodedKeys {
         long before = movedBytes + keys.size();
         try {
             add(copy.writeTo(keys), copy.version());
-            while (copy.writeMore(keys)) {
-                writeIfEnough(file);
-            }
+            keys.writeThrough(() -> writeTo(file), () -> {
+                for (boolean hasMore = true; hasMore; ) {
+                    hasMore = copy.writeMore(keys);
+                }
+            });
         } finally {
             copy.release();
         }

@@ -2,11 +2,11 @@ package dev.rondo.server.persistence.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -139,11 +139,7 @@ class SlotSnapshotTest {
         remove(0, 1);
         RdbWriter written = RdbWriter.uncompressed();
         copies.get(0).writeTo(written);
-        int size = 0;
-        do {
-            assertTrue(written.size() - size <= ChunkedString.MAX_SMALL_BYTES);
-            size = written.size();
-        } while (copies.get(0).writeMore(written));
+        assertFalse(copies.get(0).writeMore(written));
         assertArrayEquals(expected.toByteArray(), written.toByteArray());
     }
 

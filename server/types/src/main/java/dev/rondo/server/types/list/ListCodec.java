@@ -87,7 +87,8 @@ final class ListCodec implements ValueCodec<ListValue> {
     private static void writeNode(Listpack node, RdbWriter out) {
         if (ListValue.isLarge(node)) {
             out.writeLength(PLAIN);
-            out.writeString(node.get(node.first()));
+            int start = node.start(node.first());
+            out.writeString(node.array(), start, start + node.length(node.first()));
         } else {
             out.writeLength(PACKED);
             out.writeListpack(node);

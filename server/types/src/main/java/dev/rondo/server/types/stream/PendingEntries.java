@@ -3,8 +3,10 @@ package dev.rondo.server.types.stream;
 import dev.rondo.server.encoding.ObjectSize;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>New entries mostly come at the end and fill the runs. Acknowledged entries can be anywhere. A run that is nearly
  * empty is joined with a neighbour if both together fill at most half a run.
+ *
+ * <p>Copies share their runs. A shared run never changes: a write replaces it.
  */
 public final class PendingEntries {
     static final int RUN_CAPACITY = 128;
@@ -27,6 +31,7 @@ public final class PendingEntries {
         @Nullable PendingEntry[] entries = new PendingEntry[FIRST_CAPACITY];
 
         int count;
+        boolean isShared;
 
         PendingEntry get(int index) {
             PendingEntry entry = entries[index];
@@ -165,19 +170,50 @@ public final class PendingEntries {
         }
     }
 
+    /** The entries in order. They must not change meanwhile. */
+    Iterator<PendingEntry> iterator() {
+        return runs.stream()
+                .flatMap(run -> IntStream.range(0, run.count).mapToObj(run::get))
+                .iterator();
+    }
+
     // ---- changing ----
 
-    /** Adds an entry. Its id must not be present. */
-    void add(PendingEntry entry) {
+    /** Makes an empty object a copy of another. */
+    void share(PendingEntries other) {
+        other.runs.forEach(run -> run.isShared = true);
+        runs.addAll(other.runs);
+        size = other.size;
+    }
+
+    private Run writable(int place) {
+        Run run = runs.get(place);
+        if (!run.isShared) {
+            return run;
+        }
+        Run own = new Run();
+        own.entries = run.entries.clone();
+        own.count = run.count;
+        runs.set(place, own);
+        return own;
+    }
+
+    /** Adds an entry, or replaces the one with its id. Returns that one. */
+    @Nullable PendingEntry put(PendingEntry entry) {
         StreamId id = entry.id();
         if (size == 0 || compare(last(), id) < 0) {
             addLast(entry);
-            return;
+            return null;
+        }
+        int place = runOf(id);
+        Run run = writable(place);
+        int index = indexIn(run, id);
+        if (isAt(run, index, id)) {
+            PendingEntry old = run.get(index);
+            run.entries[index] = entry;
+            return old;
         }
         size++;
-        int place = runOf(id);
-        Run run = runs.get(place);
-        int index = indexIn(run, id);
         if (run.count < RUN_CAPACITY) {
             run.insert(index, entry);
         } else {
@@ -189,14 +225,15 @@ public final class PendingEntries {
                 upper.insert(index - run.count, entry);
             }
         }
+        return null;
     }
 
     /** Adds an entry with a higher id than all others. The runs before it stay full. */
-    void addLast(PendingEntry entry) {
+    private void addLast(PendingEntry entry) {
         if (size == 0 || runs.get(runs.size() - 1).count == RUN_CAPACITY) {
             runs.add(new Run());
         }
-        Run run = runs.get(runs.size() - 1);
+        Run run = writable(runs.size() - 1);
         run.insert(run.count, entry);
         size++;
     }
@@ -213,6 +250,7 @@ public final class PendingEntries {
             return null;
         }
         PendingEntry removed = run.get(index);
+        run = writable(place);
         run.remove(index);
         if (run.count == 0) {
             runs.remove(place);
@@ -232,7 +270,7 @@ public final class PendingEntries {
         Run other = runs.get(place + 1);
         boolean joins = run.count + other.count <= RUN_CAPACITY / 2;
         if (joins) {
-            run.append(other);
+            writable(place).append(other);
             runs.remove(place + 1);
         }
         return joins;

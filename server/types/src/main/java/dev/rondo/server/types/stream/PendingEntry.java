@@ -2,21 +2,25 @@ package dev.rondo.server.types.stream;
 
 import org.jspecify.annotations.Nullable;
 
-/** An entry that was delivered to a consumer of a group, but is not acknowledged yet. Only its group changes it. */
+/** An entry that was delivered to a consumer of a group, but is not acknowledged yet. Immutable. */
 public final class PendingEntry {
     final long ms;
     final long sequence;
 
-    @Nullable StreamConsumer consumer;
+    final byte @Nullable [] consumer; // the name, because copies of the group share the entry
+    final long deliveredAtMs;
+    final long deliveries;
 
-    long deliveredAtMs;
-    long deliveries;
     /** Orders the deliveries of one millisecond. */
-    long turn;
+    final long turn;
 
-    PendingEntry(StreamId id) {
-        ms = id.ms();
-        sequence = id.sequence();
+    PendingEntry(StreamId id, @Nullable StreamConsumer consumer, long deliveredAtMs, long deliveries, long turn) {
+        this.ms = id.ms();
+        this.sequence = id.sequence();
+        this.consumer = consumer == null ? null : consumer.name();
+        this.deliveredAtMs = deliveredAtMs;
+        this.deliveries = deliveries;
+        this.turn = turn;
     }
 
     public StreamId id() {
@@ -30,7 +34,7 @@ public final class PendingEntry {
 
     /** The name of the consumer; empty for a released entry. */
     public byte[] consumerName() {
-        return consumer == null ? new byte[0] : consumer.name();
+        return consumer == null ? new byte[0] : consumer;
     }
 
     /** The Unix time in milliseconds of the last delivery; 0 for a released entry. */

@@ -9,7 +9,6 @@ import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -33,15 +32,11 @@ final class StreamCodec implements ValueCodec<StreamValue> {
     private static final int WITH_COUNTERS = 19;
     private static final int WITH_ACTIVE_TIMES = 21;
     private static final int WITH_PRODUCERS = 26;
-    private static final int WITH_RELEASED = 27;
+    static final int WITH_RELEASED = 27;
     /** Minimum size of a pending entry: an id, a time and a number of deliveries. */
     private static final int MIN_PENDING_BYTES = 25;
 
     private static final int ID_BYTES = 2 * Long.BYTES;
-
-    // The first byte of an item.
-    private static final int NODE_ITEM = 0;
-    private static final int LAST_ITEM = 1;
 
     @Override
     public List<Integer> types() {
@@ -56,12 +51,17 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         for (int left = in.readCount(); left > 0; left--) {
             readNode(stream, in);
         }
-        readRest(type, stream, in);
+        readCounters(type, stream, in);
+        for (int left = in.readCount(); left > 0; left--) {
+            readGroup(type, stream, in);
+        }
+        if (type >= WITH_PRODUCERS) {
+            readProducers(stream, in);
+        }
         return stream;
     }
 
-    /** Reads what follows the nodes. */
-    private static void readRest(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
+    static void readCounters(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
         long length = in.readLength();
         stream.lastId(readNumbers(in));
         if (type == WITHOUT_COUNTERS) {
@@ -74,15 +74,20 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         check(
                 length == stream.size() && !stream.topId().isAfter(stream.lastId()),
                 "counters of a stream that are wrong");
-        for (int left = in.readCount(); left > 0; left--) {
-            readGroup(type, stream, in);
-        }
-        if (type >= WITH_PRODUCERS) {
-            readProducers(stream, in);
-        }
     }
 
     private static void readProducers(StreamValue stream, RdbReader in) throws RdbFormatException {
+        StreamProducers producers = beginProducers(in);
+        for (int left = in.readCount(); left > 0; left--) {
+            String producer = Ascii.string(in.readStringBytes());
+            for (int own = in.readCount(); own > 0; own--) {
+                readMessage(producers, producer, in);
+            }
+        }
+        endProducers(stream, producers, in);
+    }
+
+    static StreamProducers beginProducers(RdbReader in) throws RdbFormatException {
         long seconds = in.readLength();
         long messages = in.readLength();
         check(
@@ -93,12 +98,14 @@ final class StreamCodec implements ValueCodec<StreamValue> {
                 "settings for producers out of range");
         StreamProducers producers = new StreamProducers();
         producers.configure((int) seconds, (int) messages);
-        for (int left = in.readCount(); left > 0; left--) {
-            String producer = Ascii.string(in.readStringBytes());
-            for (int own = in.readCount(); own > 0; own--) {
-                producers.record(new IdempotentId(producer, Ascii.string(in.readStringBytes())), readNumbers(in));
-            }
-        }
+        return producers;
+    }
+
+    static void readMessage(StreamProducers producers, String producer, RdbReader in) throws RdbFormatException {
+        producers.record(new IdempotentId(producer, Ascii.string(in.readStringBytes())), readNumbers(in));
+    }
+
+    static void endProducers(StreamValue stream, StreamProducers producers, RdbReader in) throws RdbFormatException {
         producers.added(in.readLength());
         producers.duplicates(in.readLength());
         if (producers.isUsed()) {
@@ -106,7 +113,7 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         }
     }
 
-    private static void readNode(StreamValue stream, RdbReader in) throws RdbFormatException {
+    static void readNode(StreamValue stream, RdbReader in) throws RdbFormatException {
         byte[] id = in.readStringBytes();
         check(id.length == ID_BYTES, "node of a stream without an id");
         StreamId nodeId = readId(new RdbReader(id, 0, ID_BYTES));
@@ -122,47 +129,50 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         return new StreamId(ms, Long.reverseBytes(in.readLittleEndian(Long.BYTES)));
     }
 
-    private static void readGroup(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
+    static StreamGroup beginGroup(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
         byte[] name = in.readStringBytes();
         StreamId lastId = readNumbers(in);
         long entriesRead = type == WITHOUT_COUNTERS ? stream.entriesUpTo(lastId) : in.readLength();
         check(stream.group(name) == null, "group of a stream repeated");
-        StreamGroup group = stream.addGroup(name, lastId, entriesRead);
-        int pending = in.readCount(MIN_PENDING_BYTES);
-        StreamId[] ids = new StreamId[pending];
-        long[] times = new long[pending];
-        long[] deliveries = new long[pending];
-        for (int i = 0; i < pending; i++) {
-            ids[i] = readId(in);
-            times[i] = in.readLittleEndian(Long.BYTES);
-            deliveries[i] = in.readLength();
-            check(i == 0 || ids[i].isAfter(ids[i - 1]), "pending entries out of order");
+        return stream.addGroup(name, lastId, entriesRead);
+    }
+
+    private static void readGroup(int type, StreamValue stream, RdbReader in) throws RdbFormatException {
+        StreamGroup group = beginGroup(type, stream, in);
+        for (int left = in.readCount(MIN_PENDING_BYTES); left > 0; left--) {
+            readPending(group, in);
         }
-        @Nullable StreamConsumer[] owners = new StreamConsumer[pending];
         for (int left = in.readCount(); left > 0; left--) {
             StreamConsumer consumer = readConsumer(type, group, in);
             for (int own = in.readCount(); own > 0; own--) {
-                int index = Arrays.binarySearch(ids, readId(in));
-                check(index >= 0 && owners[index] == null, "pending entry of another consumer, or of none");
-                owners[index] = consumer;
-            }
-        }
-        for (int i = 0; i < pending; i++) { // deliveries of the same millisecond get the order of their ids
-            StreamConsumer owner = owners[i];
-            if (owner != null) {
-                group.assign(ids[i], owner, times[i], deliveries[i]);
+                readOwned(group, consumer, in);
             }
         }
         for (int left = type >= WITH_RELEASED ? in.readCount() : 0; left > 0; left--) {
-            StreamId id = readId(in);
-            int index = Arrays.binarySearch(ids, id);
-            check(index >= 0 && group.pending().find(id) == null, "released entry that is not pending");
-            group.release(id, deliveries[index]);
+            readReleased(group, in);
         }
-        check(group.pending().size() == pending, "pending entry of no consumer");
+        endGroup(group);
     }
 
-    private static StreamConsumer readConsumer(int type, StreamGroup group, RdbReader in) throws RdbFormatException {
+    static void readPending(StreamGroup group, RdbReader in) throws RdbFormatException {
+        check(
+                group.loadPending(readId(in), in.readLittleEndian(Long.BYTES), in.readLength()),
+                "pending entries out of order");
+    }
+
+    static void readOwned(StreamGroup group, StreamConsumer owner, RdbReader in) throws RdbFormatException {
+        check(group.loadOwner(readId(in), owner), "pending entry of another consumer, or of none");
+    }
+
+    static void readReleased(StreamGroup group, RdbReader in) throws RdbFormatException {
+        check(group.loadOwner(readId(in), null), "released entry that is not pending");
+    }
+
+    static void endGroup(StreamGroup group) throws RdbFormatException {
+        check(group.isLoaded(), "pending entry of no consumer");
+    }
+
+    static StreamConsumer readConsumer(int type, StreamGroup group, RdbReader in) throws RdbFormatException {
         byte[] name = in.readStringBytes();
         check(group.consumer(name) == null, "consumer of a group repeated");
         long seenAtMs = in.readLittleEndian(Long.BYTES);
@@ -171,7 +181,7 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         return consumer;
     }
 
-    private static void check(boolean sound, String otherwise) throws RdbFormatException {
+    static void check(boolean sound, String otherwise) throws RdbFormatException {
         if (!sound) {
             throw new RdbFormatException(otherwise);
         }
@@ -201,19 +211,23 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         writeRest(!out.dialect().hasRedis8() && value.needsRedis8() ? value.forOlderServers() : value, out);
     }
 
-    private static void writeNode(StreamValue value, int index, RdbWriter out) {
+    static void writeNode(StreamValue value, int index, RdbWriter out) {
         RdbWriter id = new RdbWriter(ID_BYTES);
         writeId(value.nodeId(index), id);
         out.writeString(id.toByteArray());
         out.writeListpack(value.node(index));
     }
 
-    private static void writeRest(StreamValue value, RdbWriter out) {
+    static void writeCounters(StreamValue value, RdbWriter out) {
         out.writeLength(value.size());
         writeNumbers(value.lastId(), out);
         writeNumbers(value.firstId(), out);
         writeNumbers(value.maxDeletedId(), out);
         out.writeLength(value.entriesAdded());
+    }
+
+    private static void writeRest(StreamValue value, RdbWriter out) {
+        writeCounters(value, out);
         out.writeLength(value.groups().size());
         boolean isForRedis8 = value.needsRedis8();
         value.groups().forEach(group -> writeGroup(group, isForRedis8, out));
@@ -238,12 +252,12 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         out.writeLength(producers.duplicates());
     }
 
-    private static void writeNumbers(StreamId id, RdbWriter out) {
+    static void writeNumbers(StreamId id, RdbWriter out) {
         out.writeLength(id.ms());
         out.writeLength(id.sequence());
     }
 
-    private static void writeId(StreamId id, RdbWriter out) {
+    static void writeId(StreamId id, RdbWriter out) {
         out.writeLittleEndian(Long.reverseBytes(id.ms()), Long.BYTES);
         out.writeLittleEndian(Long.reverseBytes(id.sequence()), Long.BYTES);
     }
@@ -280,64 +294,20 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         });
     }
 
-    private static void writeDelivery(PendingEntry entry, RdbWriter out) {
+    static void writeDelivery(PendingEntry entry, RdbWriter out) {
         out.writeLittleEndian(entry.deliveredAtMs(), Long.BYTES);
         out.writeLength(entry.deliveries());
     }
 
     // ---- in pieces ----
 
-    /** Each node is an item. The last item has the counters, the groups and the producers. */
     @Override
     public ItemWriter itemWriter(StreamValue value) {
-        return new ItemWriter() {
-            private StreamValue stream = value;
-            private int next;
-
-            @Override
-            public boolean writeNext(RdbWriter out, int roomBytes) {
-                if (next < stream.nodes()) {
-                    out.writeByte(NODE_ITEM);
-                    writeNode(stream, next, out);
-                } else if (next == stream.nodes()) {
-                    out.writeByte(LAST_ITEM);
-                    writeRest(stream, out);
-                } else {
-                    return false;
-                }
-                next++;
-                return true;
-            }
-
-            @Override
-            public void detach() {
-                stream = stream.copy();
-            }
-        };
+        return new StreamItems.Writer(value);
     }
 
     @Override
     public ItemReader itemReader(int type) {
-        StreamValue stream = new StreamValue();
-        return new ItemReader() {
-            private boolean isComplete;
-
-            @Override
-            public void readNext(RdbReader in) throws RdbFormatException {
-                check(!isComplete, "item after the end of a stream");
-                isComplete = in.readByte() == LAST_ITEM;
-                if (isComplete) {
-                    readRest(type, stream, in);
-                } else {
-                    readNode(stream, in);
-                }
-            }
-
-            @Override
-            public Object finish() throws RdbFormatException {
-                check(isComplete, "stream without its counters");
-                return stream;
-            }
-        };
+        return new StreamItems.Reader();
     }
 }

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.NavigableMap;
@@ -122,32 +121,21 @@ public final class StreamGroup {
     }
 
     private void put(StreamId id, @Nullable StreamConsumer consumer, long deliveredAtMs, long deliveries) {
-        PendingEntry entry = pending.find(id);
-        if (entry == null) {
-            entry = new PendingEntry(id);
-            pending.add(entry);
-            attach(entry, consumer);
-        } else {
-            dequeue(entry);
-            if (entry.isReleased() || entry.consumer != consumer) {
-                detach(entry);
-                attach(entry, consumer);
+        PendingEntry entry = new PendingEntry(id, consumer, deliveredAtMs, deliveries, turns++);
+        PendingEntry old = pending.put(entry);
+        if (old != null) {
+            dequeue(old);
+            if (old.isReleased() || !Arrays.equals(old.consumer, entry.consumer)) {
+                detach(old);
             }
         }
-        entry.deliveredAtMs = deliveredAtMs;
-        entry.deliveries = deliveries;
-        entry.turn = turns++;
-        if (claimQueue != null) {
-            claimQueue.add(entry);
-        }
-    }
-
-    private void attach(PendingEntry entry, @Nullable StreamConsumer consumer) {
-        entry.consumer = consumer;
         if (consumer == null) {
             released.add(entry);
         } else {
-            consumer.pending.add(entry);
+            consumer.pending.put(entry);
+        }
+        if (claimQueue != null) {
+            claimQueue.add(entry);
         }
     }
 
@@ -155,7 +143,7 @@ public final class StreamGroup {
         if (entry.consumer == null) {
             released.remove(entry);
         } else {
-            entry.consumer.pending.remove(entry.id());
+            Objects.requireNonNull(consumers.get(entry.consumer)).pending.remove(entry.id());
         }
     }
 
@@ -216,30 +204,51 @@ public final class StreamGroup {
         }
     }
 
+    // ---- loading ----
+
+    /** Adds a pending entry whose owner comes later. Returns false if its id is not the highest. */
+    boolean loadPending(StreamId id, long deliveredAtMs, long deliveries) {
+        return (pending.size() == 0 || id.isAfter(pending.last().id()))
+                && pending.put(new PendingEntry(id, null, deliveredAtMs, deliveries, turns++)) == null;
+    }
+
+    /** Gives a loaded entry to a consumer, or releases it. Returns false if no such entry waits for that. */
+    boolean loadOwner(StreamId id, @Nullable StreamConsumer owner) {
+        PendingEntry loaded = pending.find(id);
+        if (loaded == null || loaded.consumer != null || !released.isEmpty() && released.contains(loaded)) {
+            return false;
+        }
+        if (owner == null) {
+            release(id, loaded.deliveries);
+        } else { // deliveries of the same millisecond keep the order of their ids
+            PendingEntry owned = new PendingEntry(id, owner, loaded.deliveredAtMs, loaded.deliveries, loaded.turn);
+            pending.put(owned);
+            owner.pending.put(owned);
+        }
+        return true;
+    }
+
+    /** Whether {@link #loadOwner} was called for all loaded entries. */
+    boolean isLoaded() {
+        return pending.size()
+                == released.size()
+                        + consumers.values().stream()
+                                .mapToInt(each -> each.pending.size())
+                                .sum();
+    }
+
     // ---- as a whole ----
 
-    /** Appends the pending entries without any search. There can be millions, and clients wait for the copy. */
+    /** Shares the pending entries. There can be millions, and clients wait for the copy. */
     StreamGroup copy() {
         StreamGroup copy = new StreamGroup(name, lastId, entriesRead);
-        IdentityHashMap<StreamConsumer, StreamConsumer> owners = new IdentityHashMap<>(consumers.size());
         for (StreamConsumer consumer : consumers.values()) {
             StreamConsumer same = copy.addConsumer(consumer.name(), consumer.seenAtMs());
             same.active(consumer.activeAtMs());
-            owners.put(consumer, same);
+            same.pending.share(consumer.pending);
         }
-        pending.forEach(StreamId.MIN, entry -> {
-            PendingEntry same = new PendingEntry(entry.id());
-            same.deliveredAtMs = entry.deliveredAtMs;
-            same.deliveries = entry.deliveries;
-            same.turn = entry.turn;
-            same.consumer = owners.get(entry.consumer);
-            copy.pending.addLast(same);
-            if (same.consumer != null) {
-                same.consumer.pending.addLast(same);
-            }
-            return true;
-        });
-        released.forEach(entry -> copy.released.add(Objects.requireNonNull(copy.pending.find(entry.id()))));
+        copy.pending.share(pending);
+        copy.released.addAll(released);
         copy.turns = turns;
         return copy;
     }

@@ -127,6 +127,15 @@ class ReplicaOfTest {
     }
 
     @Test
+    void aLibraryThatCantBeLoadedLeavesTheOldKeys() throws IOException {
+        client.call("SET", "old", "key");
+        client.call("REPLICAOF", "127.0.0.1", source.port());
+        source.fullSync("REDIS0010\365\3bad\377" + "\0".repeat(Long.BYTES));
+        await(client, "INFO replication", "a function library of the source can't be loaded");
+        assertEquals("key", client.call("GET", "old"));
+    }
+
+    @Test
     void aServerThatFollowsItselfKeepsItsKeys() {
         client.call("SET", "old", "key");
         client.call("REPLICAOF", "127.0.0.1", "" + node.port());

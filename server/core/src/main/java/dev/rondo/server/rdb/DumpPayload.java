@@ -16,6 +16,9 @@ public final class DumpPayload {
     private static final int VERSION_BYTES = Short.BYTES;
     static final int FOOTER_BYTES = VERSION_BYTES + Long.BYTES;
 
+    /** The size of each piece of a payload that is too large for one request. Such arrays waste little of the heap. */
+    public static final int PIECE_BYTES = 16_000;
+
     private DumpPayload() {}
 
     public static byte[] of(Object value) {
@@ -76,6 +79,11 @@ public final class DumpPayload {
         return writer.toByteArray();
     }
 
+    /** The end of a payload whose type and value have this checksum. */
+    public static byte[] footer(int version, long checksum) {
+        return sealed(RdbWriter.uncompressed(), version, checksum);
+    }
+
     /** Whether the version is supported and the checksum is correct. */
     public static boolean isIntact(byte[] payload) {
         int footer = payload.length - FOOTER_BYTES;
@@ -125,6 +133,18 @@ public final class DumpPayload {
             type = reader.readByte();
         }
         return reader.readValue(type, types);
+    }
+
+    /** As the other methods, for a payload in two parts. The caller checks the checksum. */
+    public static Object parse(RdbReader.Source body, byte[] footer, RdbValue.Decoder types, LongConsumer room)
+            throws RdbFormatException {
+        if (footer.length != FOOTER_BYTES || !RdbReader.supports(versionOf(footer))) {
+            throw new RdbFormatException("unknown version");
+        }
+        RdbReader reader = new RdbReader(body);
+        reader.beforeExpanding(room);
+        reader.version(versionOf(footer));
+        return reader.readValue(reader.readByte(), types);
     }
 
     /** The module type of the value in a payload; null if it has another type, or is damaged. */

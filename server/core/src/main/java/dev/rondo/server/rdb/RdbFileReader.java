@@ -42,6 +42,14 @@ public final class RdbFileReader {
         /** Valkey was still importing these slots, so the file has only a part of their keys. */
         default void importingSlots(int first, int last) {}
 
+        /** A key before its value is decoded. Returns true if it has read the value itself, in place of {@link #key}. */
+        default boolean takes(EncodedKey key) throws RdbFormatException {
+            return false;
+        }
+
+        /** The value that is being decoded will take up to so much more memory. The method may throw. */
+        default void expanding(long bytes) {}
+
         /**
          * A key.
          *
@@ -50,6 +58,9 @@ public final class RdbFileReader {
          */
         void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException;
     }
+
+    /** A key with the file's RDB version, the type byte, and the reader at the beginning of the value. */
+    public record EncodedKey(byte[] name, long expireAtMs, int version, int type, RdbReader in) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(RdbFileReader.class);
     private static final Pattern HEADER = Pattern.compile("(?:REDIS(\\d)|VALKEY)(\\d{3})");
@@ -83,6 +94,7 @@ public final class RdbFileReader {
         this.types = types;
         this.visitor = visitor;
         this.mayHaveMore = mayHaveMore;
+        in.beforeExpanding(visitor::expanding);
     }
 
     /**
@@ -177,14 +189,14 @@ public final class RdbFileReader {
                 }
                 case RdbOpcode.MODULE_AUX -> skipModuleAux();
                 default -> {
-                    readKey(opcode, expireAtMs);
+                    readKey(version, opcode, expireAtMs);
                     expireAtMs = -1;
                 }
             }
         }
     }
 
-    private void readKey(int type, long expireAtMs) throws RdbFormatException {
+    private void readKey(int version, int type, long expireAtMs) throws RdbFormatException {
         byte[] key = in.readStringBytes();
         if (type == EARLY_MODULE_VALUE) { // only the module can find its end
             throw ModuleId.of(in.readLength()).unknown();
@@ -196,6 +208,9 @@ public final class RdbFileReader {
                 ModuleReader.skipFields(in);
                 return;
             }
+        }
+        if (visitor.takes(new EncodedKey(key, expireAtMs, version, type, in))) {
+            return;
         }
         Object value = in.readAnyValue(type, types);
         if (value instanceof RdbValue collection && collection.isEmpty()) {

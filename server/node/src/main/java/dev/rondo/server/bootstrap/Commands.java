@@ -22,6 +22,7 @@ import dev.rondo.server.command.script.FunctionCommands;
 import dev.rondo.server.command.script.ScriptCommands;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.types.BuiltIns;
+import dev.rondo.server.types.generic.PieceCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -39,7 +40,11 @@ public final class Commands {
      * @param maxStringBytes maximum length of a string (proto-max-bulk-len)
      */
     public static List<CommandSpec> ofData(LongSupplier maxStringBytes) {
-        return ofData(BuiltIns.families(AllTypes.DEFINITIONS, maxStringBytes));
+        List<CommandSpec> all = ofData(BuiltIns.families(AllTypes.DEFINITIONS, maxStringBytes));
+        all.add(CommandSpec.command("rondo", -2)
+                .subcommands(PieceCommands.subcommands().toArray(CommandSpec[]::new))
+                .container());
+        return all;
     }
 
     static List<CommandSpec> ofData(List<CommandFamily> families) {

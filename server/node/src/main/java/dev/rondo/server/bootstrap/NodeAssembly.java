@@ -97,6 +97,7 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.types.BuiltIns;
+import dev.rondo.server.types.generic.PieceCommands;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -513,6 +514,7 @@ final class NodeAssembly {
         commands.addAll(new ReplicaOfCommands(snapshotSessions, following, feed).commands());
         List<CommandSpec> ofRondo = new ArrayList<>(gateway == null ? List.of() : gateway.subcommands());
         ofRondo.add(snapshotSessions.subcommand());
+        ofRondo.addAll(PieceCommands.subcommands());
         SafetyCommands ofSafety = cluster == null || safety == null ? null : new SafetyCommands(cluster, safety);
         commands.addAll(new ClusterCommands(
                         shards(), ofSafety, () -> node().observers().load().slots())

@@ -33,6 +33,9 @@ final class ReplicaDialects {
     /** Whether the newest server of a dialect can run an effect, with its modules. Does not look into payloads. */
     static boolean canRun(Dialect dialect, SourceCommand effect) {
         String name = effect.name();
+        if (name.equals("RONDO")) {
+            return dialect == Dialect.RONDO;
+        }
         if (FIELD_EXPIRIES.contains(name)) {
             return dialect != Dialect.REDIS_7_2;
         }

@@ -71,9 +71,13 @@ final class SourceApplier {
             }
             bytes += Effects.sizeBytes(command.arguments());
         }
+        checkSize(bytes);
+    }
+
+    void checkSize(long bytes) throws UnfollowableException {
         if (bytes > node.commitMode().maxRequestBytes()) {
-            throw new UnfollowableException("the source has a key or transaction of " + bytes + " bytes; the limit is "
-                    + node.commitMode().maxRequestBytes());
+            throw new UnfollowableException("the source has a write or transaction of " + bytes
+                    + " bytes; the limit is " + node.commitMode().maxRequestBytes());
         }
     }
 

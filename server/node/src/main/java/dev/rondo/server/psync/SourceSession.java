@@ -121,8 +121,7 @@ final class SourceSession {
         Path file = owner.snapshotFile();
         try {
             link.saveSnapshot(file);
-            new SourceSnapshot(applier, link)
-                    .load(file, parts.node().get().databases().types(), libraries);
+            new SourceSnapshot(parts.node().get().databases(), applier, link).load(file, libraries);
         } finally {
             Files.deleteIfExists(file);
         }

@@ -1,15 +1,21 @@
 package dev.rondo.server.psync;
 
-import dev.rondo.server.datatype.DataTypes;
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * Replaces all keys and functions with those of a source's RDB file. The keys are ordinary writes, so the AOF and the
@@ -21,32 +27,60 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
     private static final int MAX_BATCH_KEYS = 200;
     private static final int MAX_BATCH_BYTES = 1 << 18;
 
+    private final Databases databases;
     private final SourceApplier applier;
     private final ReplicaLink link;
     private final List<SourceCommand> batch = new ArrayList<>();
+    private Map<Long, SnapshotSurvey.LargeValue> largeValues = Map.of();
     private long batchBytes;
     private int database;
 
-    SourceSnapshot(SourceApplier applier, ReplicaLink link) {
+    SourceSnapshot(Databases databases, SourceApplier applier, ReplicaLink link) {
+        this.databases = databases;
         this.applier = applier;
         this.link = link;
     }
 
     /** Reads the file twice, so that a file that can't be loaded leaves the old keys alone. */
-    void load(Path file, DataTypes types, SourceLibraries libraries) throws IOException {
-        Survey survey = new Survey();
-        read(file, types, survey);
+    void load(Path file, SourceLibraries libraries) throws IOException {
+        long heapBytes = databases.memory().heapBytes(); // before the survey lowers it for a moment
+        SnapshotSurvey survey = survey(file);
         applier.checkDatabase(survey.lastDatabase);
+        applier.checkSize(survey.longestKeyBytes);
+        if (survey.memoryBytes > heapBytes) {
+            throw new UnfollowableException("the data of the source does not fit into the heap: it needs "
+                    + InfoText.human(survey.memoryBytes) + ", and there is room for " + InfoText.human(heapBytes));
+        }
+        largeValues = survey.largeValues;
+        applier.apply(List.of(), applier.source()); // throws if the session was cancelled meanwhile
+        libraries.replaceAll(survey.codes); // the last step that can be refused
         applier.apply(FLUSH, applier.source().loading());
-        libraries.replaceAll(survey.codes);
-        read(file, types, this);
-        applyBatch();
+        read(file, UnaryOperator.identity(), this);
+        applier.apply(batch, applier.source());
         applier.apply(List.of(), applier.source().at(link.position()));
     }
 
-    private static void read(Path file, DataTypes types, RdbFileReader.Visitor visitor) throws IOException {
+    /** Only an earlier copy of a source makes room for the check. Otherwise a large key would end each resync. */
+    private SnapshotSurvey survey(Path file) throws IOException {
+        SnapshotSurvey survey = new SnapshotSurvey(databases.memory());
+        try {
+            read(file, survey::watch, survey);
+            return survey;
+        } catch (SnapshotSurvey.NoRoomException e) {
+            if (!survey.isBesideKeys() || applier.source().position().equals(StreamPosition.NONE)) {
+                throw new UnfollowableException("a key of the source does not fit into the heap"
+                        + (survey.isBesideKeys() ? " beside the keys of this server; empty this server first" : ""));
+            }
+            applier.apply(FLUSH, applier.source().loading());
+            return survey(file);
+        }
+    }
+
+    private void read(Path file, UnaryOperator<InputStream> filter, RdbFileReader.Visitor visitor) throws IOException {
         try (InputStream content = Files.newInputStream(file)) {
-            RdbFileReader.read(content, Files.size(file), types, visitor);
+            RdbFileReader.read(filter.apply(content), Files.size(file), databases.types(), visitor);
+        } catch (UncheckedIOException e) {
+            throw requireNonNull(e.getCause());
         } catch (RdbFormatException e) {
             throw new UnfollowableException("the data of the source can't be loaded: " + e.getMessage());
         }
@@ -63,42 +97,34 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
     }
 
     @Override
-    public void key(byte[] key, Object value, long expireAtMs) throws RdbFormatException {
+    public boolean takes(RdbFileReader.EncodedKey key) throws RdbFormatException {
+        SnapshotSurvey.LargeValue large = largeValues.get(key.in().remaining());
+        if (large == null) {
+            return false;
+        }
+        StagedRestore staged = new StagedRestore("replicaof", database, key.name(), request -> apply(List.of(request)));
+        staged.stage(key, large.encodedBytes(), large.memoryBytes());
+        apply(List.of(staged.restore(key.expireAtMs(), true), staged.cleanUp()));
+        return true;
+    }
+
+    @Override
+    public void key(byte[] key, Object value, long expireAtMs) {
         byte[] payload = DumpPayload.uncompressed(value);
         batch.add(SourceCommand.restore(database, key, expireAtMs, payload));
         batchBytes += key.length + payload.length;
         if (batch.size() == MAX_BATCH_KEYS || batchBytes >= MAX_BATCH_BYTES) {
-            try {
-                applyBatch();
-            } catch (UnfollowableException e) {
-                throw new RdbFormatException(String.valueOf(e.getMessage()), e);
-            }
+            apply(batch);
+            batch.clear();
+            batchBytes = 0;
         }
     }
 
-    private void applyBatch() throws UnfollowableException {
-        applier.check(batch);
-        applier.apply(batch, applier.source());
-        batch.clear();
-        batchBytes = 0;
-    }
-
-    /** What the file has besides keys. */
-    private static final class Survey implements RdbFileReader.Visitor {
-        final List<byte[]> codes = new ArrayList<>();
-        int lastDatabase;
-
-        @Override
-        public void function(byte[] code) {
-            codes.add(code);
+    private void apply(List<SourceCommand> commands) {
+        try {
+            applier.apply(commands, applier.source());
+        } catch (UnfollowableException e) {
+            throw new UncheckedIOException(e);
         }
-
-        @Override
-        public void database(int number) {
-            lastDatabase = Math.max(lastDatabase, number);
-        }
-
-        @Override
-        public void key(byte[] key, Object value, long expireAtMs) {}
     }
 }

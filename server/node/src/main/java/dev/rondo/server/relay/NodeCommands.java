@@ -34,7 +34,7 @@ final class NodeCommands implements Detour {
         this.router = router;
         this.dispatcher = dispatcher;
         this.users = node.access().users();
-        node.commands().all().forEach(spec -> ids.set(spec.id(), isForNode(spec.fullName())));
+        node.commands().all().forEach(spec -> ids.set(spec.id(), !spec.hasKeys() && isForNode(spec.fullName())));
     }
 
     /** A backup needs the primary's data, so its steps are relayed like other reads. */

@@ -109,7 +109,8 @@ final class CrossSlotCommands {
                 List<?> replies = target.readAll(List.of(
                         SourceCommand.of(database, "DUMP", key), SourceCommand.of(database, "PEXPIRETIME", key)));
                 if (replies.get(0) instanceof byte[] payload) {
-                    restores.add(SourceCommand.restore(database, copy, (Long) replies.get(1), payload));
+                    restores.addAll(
+                            target.stageIfLarge(SourceCommand.restore(database, copy, (Long) replies.get(1), payload)));
                 }
             }
         }

@@ -2,15 +2,12 @@ package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.cli.support.GracefulExit;
 import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
@@ -50,6 +47,10 @@ public final class Import {
                 .type(boolean.class)
                 .description("with FILE: overwrite keys and libraries that are there already")
                 .build());
+        spec.addOption(OptionSpec.builder(Restore.FORCE)
+                .type(boolean.class)
+                .description("begin even if the keys do not fit beside the present ones")
+                .build());
         spec.addOption(OptionSpec.builder("--db")
                 .type(String[].class)
                 .splitRegex(",")
@@ -88,20 +89,13 @@ public final class Import {
                     options.hasMatchedOption("--skip-modules"),
                     commands);
             if (path == null) {
-                copyLive(
-                        SOURCE.read(options),
-                        target,
-                        options.hasMatchedOption("--follow"),
-                        commands,
-                        selection,
-                        end,
-                        out);
+                copyLive(SOURCE.read(options), target, options, commands, selection, end, out);
             } else if (AofConverter.isLog(path)) {
                 try (AofConverter server = new AofConverter(path, selection)) {
-                    copy(server.snapshot(), selection, target, options.hasMatchedOption("--replace"), out);
+                    copy(server.snapshot(), selection, target, options, out);
                 }
             } else {
-                copy(path, selection, target, options.hasMatchedOption("--replace"), out);
+                copy(path, selection, target, options, out);
             }
             selection.print(out);
             return end.with(0);
@@ -122,12 +116,13 @@ public final class Import {
     private static void copyLive(
             Remote from,
             Remote to,
-            boolean follows,
+            ParseResult options,
             CommandTable commands,
             Selection selection,
             GracefulExit end,
             PrintStream out)
             throws IOException, InterruptedException {
+        boolean follows = options.hasMatchedOption("--follow");
         try (KeyCopier copier = new KeyCopier(to, true);
                 StreamImport stream = new StreamImport(from, to, commands, selection);
                 LiveImport source = new LiveImport(from, copier, stream)) {
@@ -137,6 +132,11 @@ public final class Import {
                     source.cancel();
                 }
             });
+            try {
+                check(source.receiveAll(), copier, to, options);
+            } catch (IOException | RdbFormatException | RuntimeException e) {
+                throw new IOException(reason(source, e) + "\nNothing was imported.", e);
+            }
             try {
                 source.copyAll(out);
                 source.catchUp();
@@ -154,16 +154,18 @@ public final class Import {
                 }
                 stream.cleanUp();
             } catch (IOException | RdbFormatException | RuntimeException e) {
-                String reason =
-                        source.isCancelled() ? "the import was stopped before the copy was complete" : Remote.reason(e);
                 throw new IOException(
-                        reason + cleanUpAfterFailure(copier, stream)
+                        reason(source, e) + cleanUpAfterFailure(copier, stream)
                                 + "\nEmpty the target before you start again: keys that the source deletes until"
                                 + " then would stay there.",
                         e);
             }
             print(copier, out);
         }
+    }
+
+    private static String reason(LiveImport source, Exception failure) {
+        return source.isCancelled() ? "the import was stopped before the copy was complete" : Remote.reason(failure);
     }
 
     /** If the source is gone for good, the target has the only copy. Returns what the user must know. */
@@ -177,15 +179,22 @@ public final class Import {
         }
     }
 
-    private static void copy(Path path, Selection selection, Remote target, boolean replaces, PrintStream out)
+    private static void copy(Path path, Selection selection, Remote target, ParseResult options, PrintStream out)
             throws IOException, RdbFormatException {
-        Contents contents = new Contents();
-        selection.survey(path, contents);
-        try (KeyCopier copier = new KeyCopier(target, replaces)) {
-            contents.databases.forEach(copier::checkDatabase);
+        Demand demand = new Demand("import");
+        selection.survey(path, demand);
+        try (KeyCopier copier = new KeyCopier(target, options.hasMatchedOption("--replace"))) {
+            check(demand, copier, target, options);
             selection.read(path, copier);
             copier.finish();
             print(copier, out);
+        }
+    }
+
+    private static void check(Demand demand, KeyCopier copier, Remote target, ParseResult options) throws IOException {
+        demand.databases().forEach(copier::checkDatabase);
+        if (!options.hasMatchedOption(Restore.FORCE)) {
+            demand.checkMemory(target);
         }
     }
 
@@ -201,22 +210,6 @@ public final class Import {
         }
         if (copier.kept > 0) {
             out.println(copier.kept + " keys or libraries were there already and are kept; --replace overwrites them.");
-        }
-    }
-
-    /** What the file has, for the checks before the import. */
-    private static final class Contents implements RdbFileReader.Visitor {
-        final Set<Integer> databases = new TreeSet<>();
-        private int database;
-
-        @Override
-        public void database(int number) {
-            database = number;
-        }
-
-        @Override
-        public void key(byte[] key, Object value, long expireAtMs) {
-            databases.add(database);
         }
     }
 }

@@ -1,6 +1,8 @@
 package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.persistence.snapshot.ImportingSlots;
+import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.StagedRestore;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
@@ -10,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 import redis.clients.jedis.AbstractPipeline;
+import redis.clients.jedis.CommandArguments;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.exceptions.JedisClusterException;
@@ -38,6 +42,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     private final Remote target;
     private final boolean replaces;
     private final boolean isCluster;
+    private final boolean takesPieces;
     private final Map<Integer, UnifiedJedis> clients = new HashMap<>(); // a file can return to a database often
     private final ImportingSlots importing = new ImportingSlots();
     private int database;
@@ -56,6 +61,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         this.target = target;
         this.replaces = replaces;
         this.isCluster = target.isCluster();
+        this.takesPieces = target.isRondo();
         this.client = clientOf(0);
         this.pipeline = client.pipelined();
     }
@@ -131,7 +137,45 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
             expired++;
             return;
         }
-        restore(key, expireAtMs, DumpPayload.of(value));
+        if (takesPieces && StagedRestore.isNeededFor(key, value)) {
+            finish();
+            count(key, () -> restoreInPieces(key, value, expireAtMs));
+        } else {
+            restore(key, expireAtMs, DumpPayload.of(value));
+        }
+    }
+
+    private void restoreInPieces(byte[] key, Object value, long expireAtMs) {
+        if (!replaces && repeating(() -> client.exists(key))) { // the target may have no room for a second copy
+            throw new JedisDataException("BUSYKEY");
+        }
+        StagedRestore staged = new StagedRestore("restore", database, key, request -> repeating(() -> run(request)));
+        try {
+            staged.stage(value);
+            repeating(() -> run(staged.restore(expireAtMs, replaces)));
+        } catch (JedisException e) {
+            try {
+                run(staged.cleanUp());
+            } catch (JedisException second) {
+                e.addSuppressed(second); // the pieces expire
+            }
+            throw e;
+        }
+        repeating(() -> run(staged.cleanUp()));
+    }
+
+    /** Runs a request of a {@link StagedRestore} on the node that has its slot. */
+    private Object run(SourceCommand request) {
+        CommandArguments arguments = new CommandArguments(() -> request.argument(0));
+        int stagingAt = request.name().equals("DEL") ? 1 : 2;
+        for (int i = 1; i < request.arguments().length; i++) {
+            if (i == stagingAt) {
+                arguments.key(request.argument(i));
+            } else {
+                arguments.add(request.argument(i));
+            }
+        }
+        return client.executeCommand(arguments);
     }
 
     /**
@@ -219,7 +263,7 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     }
 
     private void confirm(Sent sent) {
-        try {
+        count(sent.key, () -> {
             try {
                 sent.reply.get();
             } catch (JedisRedirectionException
@@ -232,10 +276,17 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
                 requireUnconfirmed(e);
                 sendAgain(sent);
             }
+        });
+    }
+
+    /** Counts a key as copied or as kept. */
+    private void count(byte[] key, Runnable write) {
+        try {
+            write.run();
             keys++;
         } catch (JedisDataException e) {
             if (!String.valueOf(e.getMessage()).startsWith("BUSYKEY")) {
-                throw new JedisDataException("the key '" + Ascii.string(sent.key) + "': " + e.getMessage());
+                throw new JedisDataException("the key '" + Ascii.string(key) + "': " + e.getMessage());
             }
             kept++;
         }
@@ -249,20 +300,19 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
     }
 
     private void sendAgain(Sent sent) {
+        repeating(() -> client.restore(sent.key, sent.expireAtMs, sent.payload, parameters()));
+    }
+
+    private static <T> T repeating(Supplier<T> request) {
         for (int attempt = 1; attempt < MAX_ATTEMPTS; attempt++) {
             try {
-                sendAlone(sent);
-                return;
+                return request.get();
             } catch (JedisDataException e) {
                 requireUnconfirmed(e);
                 LockSupport.parkNanos(RETRY_NS);
             }
         }
-        sendAlone(sent);
-    }
-
-    private void sendAlone(Sent sent) {
-        client.restore(sent.key, sent.expireAtMs, sent.payload, parameters());
+        return request.get();
     }
 
     @Override

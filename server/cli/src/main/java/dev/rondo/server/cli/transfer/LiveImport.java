@@ -61,8 +61,9 @@ final class LiveImport implements AutoCloseable {
         return new LinkedHashSet<>(source.primaries(client).values());
     }
 
-    /** Copies everything that the source had, one primary after the other. */
-    void copyAll(PrintStream out) throws IOException, RdbFormatException {
+    /** Stores a snapshot of each primary, and writes nothing to the target. Returns what the snapshots need of it. */
+    Demand receiveAll() throws IOException, RdbFormatException {
+        Demand demand = new Demand("import");
         for (HostAndPort address : addresses) {
             try {
                 PrimaryImport primary =
@@ -71,13 +72,26 @@ final class LiveImport implements AutoCloseable {
                 if (isCancelled) {
                     throw new CancellationException();
                 }
+                primary.receive(demand);
+            } catch (IOException | JedisException e) {
+                throw named(address, e);
+            }
+        }
+        return demand;
+    }
+
+    /** Copies the snapshots, one after the other. */
+    void copyAll(PrintStream out) throws IOException, RdbFormatException {
+        for (PrimaryImport primary : primaries) {
+            HostAndPort address = primary.address();
+            try {
                 long bytes = primary.copyAll();
                 out.printf(
                         Locale.ROOT,
                         "%s has sent %d bytes (%d of %d); %d keys are copied.%n",
                         address,
                         bytes,
-                        primaries.size(),
+                        primaries.indexOf(primary) + 1,
                         addresses.size(),
                         target.keys);
             } catch (IOException | JedisException e) {

@@ -1,5 +1,7 @@
 package dev.rondo.server.cli.transfer;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.psync.ReplicaLink;
 import dev.rondo.server.psync.SourceCommand;
@@ -45,6 +47,7 @@ final class PrimaryImport implements AutoCloseable {
     private final ReplicaLink link = new ReplicaLink();
     private final Spool spool = new Spool(MAX_SPOOL_BYTES);
     private final Map<Integer, RedisClient> databases = new HashMap<>();
+    private @Nullable Path snapshot;
     private volatile boolean isCancelled;
 
     /**
@@ -140,21 +143,35 @@ final class PrimaryImport implements AutoCloseable {
         return Long.parseLong(matcher.group(1));
     }
 
-    /** Copies everything that the source had when this method was called. Returns the number of bytes it has sent. */
+    /** Stores everything that the source had when this method was called, and adds it to the demand. */
+    void receive(Demand demand) throws IOException, RdbFormatException {
+        snapshot = Files.createTempFile("rondo-import-", ".rdb"); // only its owner can read it
+        snapshot.toFile().deleteOnExit(); // after Ctrl-C
+        connect(StreamPosition.NONE);
+        link.saveSnapshot(snapshot);
+        link.readThrough(spool::fillFrom);
+        stream.selection().survey(snapshot, new RdbFileReader.Visitor() {
+            @Override
+            public void database(int number) {
+                demand.database(number);
+            }
+
+            @Override
+            public void key(byte[] key, Object value, long expireAtMs) {
+                checkNotCancelled();
+                demand.key(key, value, HeldExpiries.hold(expireAtMs));
+            }
+        });
+    }
+
+    /** Copies what was received. Returns its number of bytes. */
     long copyAll() throws IOException, RdbFormatException {
-        Path file = Files.createTempFile("rondo-import-", ".rdb"); // only its owner can read it
-        file.toFile().deleteOnExit(); // after Ctrl-C
-        try {
-            connect(StreamPosition.NONE);
-            link.saveSnapshot(file);
-            link.readThrough(spool::fillFrom);
-            long bytes = Files.size(file);
-            stream.selection().read(file, new Snapshot());
-            target.finish();
-            return bytes;
-        } finally {
-            Files.delete(file);
-        }
+        Path file = requireNonNull(snapshot);
+        long bytes = Files.size(file);
+        stream.selection().read(file, new Snapshot());
+        target.finish();
+        Files.delete(file);
+        return bytes;
     }
 
     /** Passes the content of the RDB file to the target. */
@@ -252,5 +269,8 @@ final class PrimaryImport implements AutoCloseable {
         databases.values().forEach(RedisClient::close);
         link.close();
         spool.close();
+        if (snapshot != null) {
+            Files.deleteIfExists(snapshot);
+        }
     }
 }

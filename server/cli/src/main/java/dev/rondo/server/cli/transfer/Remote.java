@@ -103,6 +103,12 @@ record Remote(HostAndPort address, @Nullable String user, @Nullable String passw
         }
     }
 
+    boolean isRondo() {
+        try (RedisClient client = server(0)) {
+            return client.info("server").contains("rondo_version:");
+        }
+    }
+
     /** The primary of each range of slots. A server without a cluster has one range. */
     Map<String, HostAndPort> primaries() {
         if (!isCluster()) {

@@ -7,12 +7,6 @@ import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;
 import dev.rondo.server.bootstrap.AllTypes;
-import dev.rondo.server.keyspace.KeySlot;
-import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.StoredKey;
-import dev.rondo.server.metrics.InfoText;
-import dev.rondo.server.rdb.RdbFileReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.BitSet;
@@ -34,7 +28,7 @@ public final class Restore {
     private static final Remote.Names TARGET = Remote.Names.of("--to");
     private static final String REPLACE = "--replace";
     private static final String KEEP = "--keep-existing";
-    private static final String FORCE = "--force";
+    static final String FORCE = "--force";
 
     private static final int MAX_SURVEYS = 20;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -112,7 +106,7 @@ public final class Restore {
         if (keys > 0 && !mayHaveKeys) {
             throw new IOException("the cluster has " + keys + " keys; empty it, or add " + KEEP + " or " + REPLACE);
         }
-        Demand demand = new Demand();
+        Demand demand = new Demand("backup");
         try (ProgressBar bar = new ProgressBar("Verifying", err)) {
             backup.read(AllTypes.TYPES, demand, bar);
         }
@@ -127,7 +121,7 @@ public final class Restore {
     }
 
     /** Asks all nodes. They answer one after the other, so a slot that moves can seem to have no node. */
-    private static List<LinkedNode> survey(ClusterLinks links) throws IOException {
+    static List<LinkedNode> survey(ClusterLinks links) throws IOException {
         for (int attempt = 1; ; attempt++) {
             List<LinkedNode> nodes = links.connect(absent -> {});
             links.close();
@@ -154,55 +148,6 @@ public final class Restore {
             }
             if (status != null && status.evictedKeys() > node.status().evictedKeys()) {
                 throw new IOException(node.address() + " has too little memory, and has evicted keys meanwhile");
-            }
-        }
-    }
-
-    /** What a backup needs of its target. Measures each key in a slot, as a node would. */
-    private static final class Demand implements RdbFileReader.Visitor {
-        private final long[] slotBytes = new long[KeySlot.SLOTS];
-        private final Slot scale = Keyspace.ofSlots(AllTypes.TYPES, 0).slot(0);
-        private final long nowMs = System.currentTimeMillis();
-        private int lastDatabase;
-        private int prefix; // all prefixes have the same size
-
-        @Override
-        public void database(int number) {
-            lastDatabase = Math.max(lastDatabase, number);
-            prefix = Math.min(number, 1);
-        }
-
-        @Override
-        public void key(byte[] key, Object value, long expireAtMs) {
-            if (expireAtMs >= 0 && expireAtMs <= nowMs) {
-                return;
-            }
-            scale.lock();
-            try {
-                scale.clear();
-                scale.add(StoredKey.of(prefix, key), value);
-            } finally {
-                scale.unlock(); // packs the value
-            }
-            slotBytes[KeySlot.of(key)] += scale.bytes();
-        }
-
-        void checkDatabases(String address, BackupSourceStatus status) throws IOException {
-            if (lastDatabase >= status.databases()) {
-                throw new IOException(
-                        "the backup has keys in database " + lastDatabase + ", which " + address + " does not have");
-            }
-        }
-
-        /** Assumes the worst case, in which the backup has none of the present keys. */
-        void checkMemory(String address, BackupSourceStatus status) throws IOException {
-            long bytes =
-                    status.held().stream().mapToLong(slot -> slotBytes[slot]).sum();
-            if (bytes > status.roomBytes()) {
-                throw new IOException(address + " has too little memory: its share of the backup needs "
-                        + InfoText.human(bytes) + ", and it has room for " + InfoText.human(status.roomBytes())
-                        + ". Raise maxmemory or add nodes. If the cluster has many of these keys already, add "
-                        + FORCE);
             }
         }
     }

@@ -193,7 +193,8 @@ final class StreamImport implements AutoCloseable {
     private void writeAsClient(SourceCommand command) throws UnfollowableException {
         try {
             for (byte[][] arguments : StreamEffects.forClient(command.arguments())) {
-                writer.add(new SourceCommand(command.database(), arguments));
+                writer.stageIfLarge(new SourceCommand(command.database(), arguments))
+                        .forEach(writer::add);
             }
         } catch (CommandException e) {
             throw UnfollowableException.of(command);
@@ -249,7 +250,9 @@ final class StreamImport implements AutoCloseable {
             SourceCommand copy = payload == null || leftMs < -1
                     ? SourceCommand.of(database, "DEL", key)
                     : SourceCommand.restore(database, key, atMs, payload);
-            selection.withoutModules(fields.hold(copy)).forEach(writer::add);
+            for (SourceCommand kept : selection.withoutModules(fields.hold(copy))) {
+                writer.stageIfLarge(kept).forEach(writer::add);
+            }
             writer.flushIfFull();
         }
         movedKeys.clear();

@@ -2,13 +2,18 @@ package dev.rondo.server.cli.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.psync.SourceCommand;
+import dev.rondo.server.psync.StagedRestore;
 import dev.rondo.server.psync.UnfollowableException;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -66,6 +71,7 @@ final class TargetWriter implements AutoCloseable {
     private final CommandTable commands;
     private final boolean isCluster;
     private final boolean isSharded;
+    private final boolean takesPieces;
     private final ScratchKeys scratchKeys = new ScratchKeys();
     private final Map<Integer, Long> counts = new HashMap<>(); // the transactions that have run, by slot
     private final Map<HostAndPort, String> runIds = new HashMap<>(); // of the connections
@@ -83,6 +89,7 @@ final class TargetWriter implements AutoCloseable {
         this.commands = commands;
         this.isCluster = target.isCluster();
         this.isSharded = isCluster || isGateway(target);
+        this.takesPieces = target.isRondo();
         nodes.add(target.address());
         target.primaries().values().forEach(this::noteNode);
     }
@@ -141,6 +148,33 @@ final class TargetWriter implements AutoCloseable {
     /** Adds a command that does no harm if it runs twice, or late. It needs no counter. */
     void addIdempotent(SourceCommand command) {
         queue(command);
+    }
+
+    /**
+     * Returns the commands to add in place of one. If it is a {@link SourceCommand#restore} of a large value, the batch
+     * and the pieces of the value are sent first.
+     */
+    List<SourceCommand> stageIfLarge(SourceCommand command) throws UnfollowableException {
+        if (!takesPieces
+                || !command.name().equals("RESTORE")
+                || command.argument(3).length <= StagedRestore.MAX_WHOLE_BYTES) {
+            return List.of(command);
+        }
+        flush(); // it may use the same staging key
+        StagedRestore staged = new StagedRestore("import", command.database(), command.argument(1), request -> {
+            add(request);
+            try {
+                flush();
+            } catch (UnfollowableException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        try {
+            staged.stage(DumpPayload.parse(command.argument(3), AllTypes.TYPES));
+        } catch (RdbFormatException | UncheckedIOException e) {
+            throw new UnfollowableException("the key '" + Ascii.string(command.argument(1)) + "': " + Remote.reason(e));
+        }
+        return List.of(staged.restore(Ascii.toLong(command.argument(2)), true), staged.cleanUp());
     }
 
     private Transaction queue(SourceCommand command) {

@@ -49,7 +49,7 @@ public final class PlainNode implements AutoCloseable {
     }
 
     /** Starts a node with something between its parts. */
-    static PlainNode with(TestHooks hooks, String... directives) {
+    public static PlainNode with(TestHooks hooks, String... directives) {
         return new PlainNode(set(plain(), directives).with(hooks));
     }
 

@@ -28,7 +28,7 @@ public interface CommitLedger extends CommitPath {
     void truncate(int newSize);
 
     /**
-     * Lets the reads from {@code first} on wait for nothing, because their client has asked for this node's own data.
+     * Lets the reads from {@code first} on be stale, because their client has asked for this node's own data.
      */
     default void readLocally(int first) {}
 

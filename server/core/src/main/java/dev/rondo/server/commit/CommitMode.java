@@ -78,10 +78,15 @@ public interface CommitMode {
         return false;
     }
 
+    /** Whether this node serves the slot by a Raft log whose entries reach no majority. Needs no lock. */
+    default boolean isBlocked(Slot slot) {
+        return false;
+    }
+
     /** Whether the (locked) slot may be written to. */
     default boolean mayWrite(Slot slot) {
         int least = rules().minReplicas();
-        return least == 0 || replicas(slot) >= least;
+        return (least == 0 || replicas(slot) >= least) && !isBlocked(slot);
     }
 
     /**
@@ -90,6 +95,9 @@ public interface CommitMode {
      * the locks of all slots, or of none.
      */
     default boolean mayFlush(List<Slot> slots) {
+        if (slots.stream().anyMatch(this::isBlocked)) {
+            return false;
+        }
         int least = rules().minReplicas();
         return least == 0
                 || slots.stream().allMatch(slot -> {

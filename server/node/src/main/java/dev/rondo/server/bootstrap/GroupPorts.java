@@ -16,6 +16,7 @@ import dev.rondo.server.relay.PrimaryRouter;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.relay.sentinel.Sentinel;
 import dev.rondo.server.transport.Transport;
+import org.jspecify.annotations.Nullable;
 
 /** Puts together what clients of a replicated server meet: the relay, the roles of the nodes, and the sentinel. */
 final class GroupPorts {
@@ -44,6 +45,11 @@ final class GroupPorts {
 
     RequestHandler newHandler(Node node) {
         return router.newHandler(node);
+    }
+
+    /** See {@link PrimaryRouter#outage}. */
+    @Nullable String outage() {
+        return router.outage();
     }
 
     /** Must be called before the listener binds its ports. */

@@ -4,10 +4,12 @@ import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.status.Readiness;
+import dev.rondo.server.cluster.status.SlotCoverage;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
+import dev.rondo.server.persistence.Storage;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -24,6 +26,8 @@ final class Health {
     private final Watchdog watchdog;
     private final @Nullable ClusterService cluster;
     private final @Nullable RaftCluster raft; // null in the other commit modes
+    private final @Nullable GroupPorts groupPorts; // null unless the server is replicated
+    private final Storage storage;
     private final BooleanSupplier isClosing;
     private volatile boolean isServing;
 
@@ -34,6 +38,8 @@ final class Health {
             Watchdog watchdog,
             @Nullable ClusterService cluster,
             @Nullable RaftCluster raft,
+            @Nullable GroupPorts groupPorts,
+            Storage storage,
             BooleanSupplier isClosing) {
         this.databases = databases;
         this.listener = listener;
@@ -41,6 +47,8 @@ final class Health {
         this.watchdog = watchdog;
         this.cluster = cluster;
         this.raft = raft;
+        this.groupPorts = groupPorts;
+        this.storage = storage;
         this.isClosing = isClosing;
     }
 
@@ -81,12 +89,44 @@ final class Health {
 
     /** Why the node does not serve, as a sentence; null if it does. */
     @Nullable String outage() {
-        return outage(true);
+        String outage = outage(true);
+        return outage != null || raft == null ? outage : raft.linkFault();
     }
 
-    /** Like {@link #outage}, but a node with a failing disk needs traffic while clients read its slots. */
+    /**
+     * Why a new client could not even read, as a sentence; null if it could. Unlike {@link #outage}, this does not ask
+     * whether other nodes can depend on this one: a node with a failing disk needs traffic while it has slots.
+     */
     @Nullable String whyNotReady() {
-        return outage(databases.get(0).tally().slots(KeyCounts.Holding.SERVED) == 0);
+        boolean servesNoSlot = databases.get(0).tally().slots(KeyCounts.Holding.SERVED) == 0;
+        String outage = outage(servesNoSlot);
+        if (outage != null) {
+            return outage;
+        }
+        String ofRelay = whyNotRelaying();
+        if (ofRelay != null) {
+            return ofRelay;
+        }
+        if (storage.isLoading() || databases.isReplaying() || databases.isInFullSync()) {
+            return "The node loads its keys.";
+        }
+        if (listener.isFull()) {
+            return "The node has as many clients as maxclients allows.";
+        }
+        return cluster != null
+                        && servesNoSlot
+                        && SlotCoverage.of(cluster.table(), cluster.reachable()).isEmpty()
+                ? "The node serves no slot, and knows no node that does."
+                : null;
+    }
+
+    /** Relayed requests take the same links as Raft's entries. A sharded node only redirects its clients. */
+    private @Nullable String whyNotRelaying() {
+        if (groupPorts == null || raft == null) {
+            return null;
+        }
+        String linkFault = raft.linkFault();
+        return linkFault != null ? linkFault : groupPorts.outage();
     }
 
     private @Nullable String outage(boolean countsDisk) {

@@ -230,7 +230,8 @@ final class NodeAssembly {
         this.liveConfig =
                 new LiveConfig(config, listener, this::listenerSettings, clients, databases, events, observers);
         this.console = config.get(Config.CONSOLE_PORT) == 0 ? null : newConsole(tls, users, rollback);
-        this.health = new Health(databases, listener, housekeeping, watchdog, cluster, raft, this::isClosing);
+        this.health = new Health(
+                databases, listener, housekeeping, watchdog, cluster, raft, groupPorts, storage, this::isClosing);
         this.monitoring = config.get(Config.METRICS_PORT) == 0 ? null : newMonitoring(rollback);
         this.stopSequence = new StopSequence(
                 config,
@@ -547,6 +548,7 @@ final class NodeAssembly {
 
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
+        of.transport().routeBy(hooks.routes());
         if (isSharded()) {
             connectSlots(of, info);
         } else {

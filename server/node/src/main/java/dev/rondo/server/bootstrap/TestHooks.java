@@ -10,6 +10,7 @@ import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.replication.protocol.EffectApplier;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -29,6 +30,7 @@ import java.util.function.UnaryOperator;
  * @param types the data types besides strings
  * @param versions the cluster versions that the node supports. A test can make up the next release
  * @param observer gets each change of a single server
+ * @param routes turns the address of another node's transport into the one to call, such as that of a proxy
  */
 public record TestHooks(
         UnaryOperator<EffectApplier> effects,
@@ -39,7 +41,8 @@ public record TestHooks(
         LongSupplier redirectTime,
         List<TypeDefinition<?>> types,
         ProtocolVersions versions,
-        Observer observer) {
+        Observer observer,
+        UnaryOperator<InetSocketAddress> routes) {
     /** Follows the changes of a single server. */
     @FunctionalInterface
     public interface Observer {
@@ -56,44 +59,66 @@ public record TestHooks(
             System::nanoTime,
             AllTypes.DEFINITIONS,
             ProtocolVersions.SUPPORTED,
-            (databases, commands) -> (effects, nowMs) -> {});
+            (databases, commands) -> (effects, nowMs) -> {},
+            UnaryOperator.identity());
 
     public TestHooks withEffects(UnaryOperator<EffectApplier> other) {
-        return new TestHooks(other, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, observer);
+        return new TestHooks(
+                other, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, observer, routes);
     }
 
     public TestHooks withTables(UnaryOperator<ClusterListener> other) {
-        return new TestHooks(effects, other, commits, tombstoneBudget, clock, redirectTime, types, versions, observer);
+        return new TestHooks(
+                effects, other, commits, tombstoneBudget, clock, redirectTime, types, versions, observer, routes);
     }
 
     public TestHooks withCommits(UnaryOperator<CommitMode> other) {
-        return new TestHooks(effects, tables, other, tombstoneBudget, clock, redirectTime, types, versions, observer);
+        return new TestHooks(
+                effects, tables, other, tombstoneBudget, clock, redirectTime, types, versions, observer, routes);
     }
 
     public TestHooks withTombstoneBudget(Supplier<TombstoneBudget> other) {
-        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types, versions, observer);
+        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types, versions, observer, routes);
     }
 
     public TestHooks withClock(Clock other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, other, redirectTime, types, versions, observer);
+        return new TestHooks(
+                effects, tables, commits, tombstoneBudget, other, redirectTime, types, versions, observer, routes);
     }
 
     public TestHooks withRedirectTime(LongSupplier other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, other, types, versions, observer);
+        return new TestHooks(
+                effects, tables, commits, tombstoneBudget, clock, other, types, versions, observer, routes);
     }
 
     public TestHooks withType(TypeDefinition<?> added) {
         List<TypeDefinition<?>> all = new ArrayList<>(types);
         all.add(added);
         return new TestHooks(
-                effects, tables, commits, tombstoneBudget, clock, redirectTime, List.copyOf(all), versions, observer);
+                effects,
+                tables,
+                commits,
+                tombstoneBudget,
+                clock,
+                redirectTime,
+                List.copyOf(all),
+                versions,
+                observer,
+                routes);
     }
 
     public TestHooks withVersions(ProtocolVersions other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, types, other, observer);
+        return new TestHooks(
+                effects, tables, commits, tombstoneBudget, clock, redirectTime, types, other, observer, routes);
+    }
+
+    public TestHooks withRoutes(UnaryOperator<InetSocketAddress> other) {
+        return new TestHooks(
+                effects, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, observer, other);
     }
 
     public TestHooks withObserver(Observer other) {
-        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, other);
+        return new TestHooks(
+                effects, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, other, routes);
     }
 }

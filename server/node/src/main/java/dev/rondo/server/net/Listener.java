@@ -341,6 +341,11 @@ public final class Listener implements AutoCloseable {
         }
     }
 
+    /** Whether the next client would be refused, because there are too many. */
+    public boolean isFull() {
+        return admitted.get() >= settings.maxClients();
+    }
+
     /** Counts the connection until it is closed. Returns false if there are too many. */
     private boolean admit(Channel channel) {
         stats.connectionsReceived.increment();

@@ -26,6 +26,8 @@ final class Epoch {
 
     private static final long DIAL_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** A failed call counts only for this time, because a node that is not ready gets no clients that try again. */
+    private static final long DIAL_FAILURE_NS = TimeUnit.SECONDS.toNanos(10);
     /** Requests that were read may begin for this time after the end. */
     private static final long LAST_REQUESTS_MS = 1000;
 
@@ -46,6 +48,7 @@ final class Epoch {
     private final Map<ClientPipe, NodeId> pipes = new ConcurrentHashMap<>();
     private final Semaphore dials = new Semaphore(MAX_DIALS);
     private volatile long nextDialAtNs = beganAtNs;
+    private volatile long dialsFailUntilNs = beganAtNs;
     private volatile String dialFailure = "it does not answer";
     private volatile boolean takesRequests = true;
     private boolean hasEnded;
@@ -93,8 +96,16 @@ final class Epoch {
         if (failure instanceof IOException) {
             dialFailure = String.valueOf(failure.getMessage());
             nextDialAtNs = System.nanoTime() + DIAL_PAUSE_NS;
+            dialsFailUntilNs = nextDialAtNs + DIAL_FAILURE_NS;
+        } else if (failure == null) {
+            dialsFailUntilNs = beganAtNs;
         }
         dials.release();
+    }
+
+    /** Whether the last call of the primary has failed, and is recent. */
+    boolean areDialsFailing() {
+        return System.nanoTime() - dialsFailUntilNs < 0;
     }
 
     /** Why the last call of the primary has failed. */

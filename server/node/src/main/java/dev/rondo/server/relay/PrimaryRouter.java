@@ -176,6 +176,17 @@ public final class PrimaryRouter {
         return "LOADING No primary: " + reason + ". The request has not run.";
     }
 
+    /** Why a new client would find no primary, as a sentence; null if it would, perhaps after an orderly switch. */
+    public @Nullable String outage() {
+        Epoch now = epoch;
+        if (now.primary == null) {
+            return isSwitching ? null : "The node knows no primary.";
+        }
+        return now.isOwn() || hears(now.primary.id()) && !now.areDialsFailing()
+                ? null
+                : "The node can't relay clients to " + now.primary.address() + " (" + now.dialFailure() + ").";
+    }
+
     /** The number of clients that were refused for lack of a primary. */
     public long refusedClients() {
         return refusals.count();

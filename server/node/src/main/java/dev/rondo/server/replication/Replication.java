@@ -470,7 +470,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     /** Seconds since the peer last acknowledged anything; 0 if it has nothing to acknowledge. */
     public long lagSeconds(NodeId peer) {
         PeerStream stream = streams.present(peer);
-        return stream == null || stream.backlog() == 0 ? 0 : stream.secondsSinceAcknowledged();
+        return stream == null ? 0 : stream.lagSeconds();
     }
 
     /** Waits until every peer has applied everything appended so far, but at most {@code timeoutMs}. */

@@ -15,6 +15,7 @@ import java.net.ProtocolException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -29,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>A connection is replaced if a receipt is overdue. TCP alone would need minutes to notice a firewall, and up to two
  * minutes to resume after a long split.
  *
- * <p>Any thread may call {@link #send} and {@link #close}. All else runs on one event loop.
+ * <p>Any thread may call {@link #send}, {@link #takeAdvanced} and {@link #close}. All else runs on one event loop.
  */
 final class MessageSender {
     private static final Logger log = LoggerFactory.getLogger(MessageSender.class);
@@ -65,6 +66,7 @@ final class MessageSender {
     /** The size of both queues, and of the messages on their way to the loop. */
     private final AtomicLong queuedBytes = new AtomicLong();
 
+    private final AtomicBoolean hasAdvanced = new AtomicBoolean();
     private final Deque<ByteBuf> unwritten = new ArrayDeque<>();
     private final Deque<ByteBuf> unconfirmed = new ArrayDeque<>(); // only for a reliable purpose
     private State state = State.IDLE;
@@ -98,6 +100,11 @@ final class MessageSender {
             queuedBytes.addAndGet(-sizeBytes);
             enqueue(message.get());
         });
+    }
+
+    /** See {@link Transport#takeAdvanced}. */
+    boolean takeAdvanced() {
+        return hasAdvanced.getAndSet(false);
     }
 
     private void enqueue(ByteBuf message) {
@@ -196,6 +203,7 @@ final class MessageSender {
         private boolean isWriteDue;
         private boolean isCheckDue;
         private int silentChecks;
+        private boolean hasReceipt;
 
         Connection(Channel channel) {
             this.channel = channel;
@@ -262,6 +270,10 @@ final class MessageSender {
             if (purpose.isReliable()) {
                 discard(unconfirmed, received - confirmed);
             }
+            if (hasReceipt) { // the handshake alone earns the first one
+                hasAdvanced.set(true);
+            }
+            hasReceipt = true;
             confirmed = received;
             silentChecks = 0;
             failures = 0;

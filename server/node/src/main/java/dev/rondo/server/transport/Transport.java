@@ -31,6 +31,7 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,7 @@ public final class Transport implements AutoCloseable {
     private final EventLoopGroup dataLoops = newLoops(
             "transport-data", Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_DATA_LOOP));
 
+    private volatile UnaryOperator<InetSocketAddress> routes = UnaryOperator.identity();
     private volatile long predecessorCalledAtNs; // at first, when the node began to listen
     private volatile @Nullable Connector connector; // null unless this node listens
 
@@ -161,6 +164,21 @@ public final class Transport implements AutoCloseable {
     public boolean send(NodeId to, Purpose purpose, long sizeBytes, Supplier<ByteBuffer[]> parts) {
         MessageSender sender = senderTo(to, purpose);
         return sender != null && sender.send(sizeBytes, () -> Unpooled.wrappedBuffer(parts.get()));
+    }
+
+    /**
+     * The nodes that have confirmed since the last call that bytes of a purpose arrive, or wait for their handler. A
+     * node does so twice a second, also in the middle of a message.
+     */
+    public List<NodeId> takeAdvanced(Purpose purpose) {
+        List<NodeId> nodes = new ArrayList<>();
+        for (Peer peer : peers.values()) {
+            MessageSender sender = peer.senders.get(purpose);
+            if (sender != null && sender.takeAdvanced()) {
+                nodes.add(peer.id);
+            }
+        }
+        return nodes;
     }
 
     private @Nullable MessageSender senderTo(NodeId node, Purpose purpose) {
@@ -270,7 +288,7 @@ public final class Transport implements AutoCloseable {
         if (peer.isCut(LinkCut.OUTGOING)) {
             return loop.newFailedFuture(new IOException(LINK_IS_CUT));
         }
-        return present.connect(address, request, loop);
+        return present.connect(routes.apply(address), request, loop);
     }
 
     private @Nullable InetSocketAddress lookUp(Peer peer) {
@@ -382,6 +400,11 @@ public final class Transport implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Replaces the addresses of all later calls. Tests put proxies between nodes in this way. */
+    public void routeBy(UnaryOperator<InetSocketAddress> newRoutes) {
+        routes = newRoutes;
     }
 
     /** Breaks the link with a node on purpose, also after that node restarts. Replaces an earlier cut. */

@@ -8,6 +8,7 @@ import dev.rondo.server.PlainNode;
 import dev.rondo.server.RondoServer;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.keyspace.Databases;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -102,6 +104,35 @@ class MonitoringTest {
             await().until(() -> has(get(port, "/metrics").body(), "rondo_aof_enabled 1.0"));
             client.call("CONFIG", "SET", "appendonly", "no");
             await().until(() -> has(get(port, "/metrics").body(), "rondo_aof_enabled 0.0"));
+        }
+    }
+
+    @Test
+    void aNodeThatTakesNoFurtherClientIsNotReady() {
+        int port = PlainNode.freePort();
+        try (PlainNode node = new PlainNode("metrics-port", Integer.toString(port))) {
+            WireClient client = node.connect();
+            assertEquals("OK", client.call("CONFIG", "SET", "maxclients", "1"));
+            assertTrue(get(port, "/ready").body().contains("maxclients"));
+            assertEquals("OK", client.call("CONFIG", "SET", "maxclients", "2"));
+            assertEquals(200, get(port, "/ready").statusCode());
+        }
+    }
+
+    @Test
+    void aNodeThatAnswersLoadingIsNotReady() {
+        int port = PlainNode.freePort();
+        CompletableFuture<Databases> keys = new CompletableFuture<>();
+        TestHooks hooks = TestHooks.NONE.withObserver((databases, commands) -> {
+            keys.complete(databases);
+            return (effects, nowMs) -> {};
+        });
+        try (PlainNode node = PlainNode.with(hooks, "metrics-port", Integer.toString(port))) {
+            keys.join().replaying(true);
+            assertTrue(node.connect().call("GET", "key").toString().contains("LOADING"));
+            assertEquals(503, get(port, "/ready").statusCode());
+            keys.join().replaying(false);
+            assertEquals(200, get(port, "/ready").statusCode());
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class Leadership {
 
     private long round;
     private boolean isRoundWanted;
+    private Flow flow = Flow.MOVING; // at the last tick
 
     private @Nullable MemberId successor;
     private boolean isSuccessorAsked;
@@ -87,11 +89,14 @@ final class Leadership {
         return log.commitIndex() >= firstIndex;
     }
 
-    /** Whether a member has almost the whole log, and has answered lately. */
+    /** See {@link RaftGroup#hasCaughtUp}. */
     boolean hasCaughtUp(MemberId member) {
         Progress progress = followers.get(member);
         return progress != null
-                && progress.silentTicks() < options.electionTicks()
+                && progress.isAnswering()
+                && progress.isInSync()
+                && progress.flow() == Flow.MOVING
+                && !progress.isOnProbation()
                 && progress.matchIndex() >= firstIndex
                 && progress.matchIndex() + MAX_LAG_OF_NEW_VOTER >= log.lastIndex();
     }
@@ -108,7 +113,7 @@ final class Leadership {
         Members members = log.members();
         List<FollowerStatus> all = new ArrayList<>(followers.size());
         followers.forEach((member, each) -> all.add(new FollowerStatus(
-                member, members.isVoter(member), each.receivedIndex(), each.matchIndex(), each.silentTicks())));
+                member, members.isVoter(member), each.receivedIndex(), each.matchIndex(), each.isInSync())));
         return all;
     }
 
@@ -159,11 +164,11 @@ final class Leadership {
         return true;
     }
 
-    /** Returns a voter that has all entries, or null. */
+    /** Returns a voter that has all entries and may lead, or null. */
     @Nullable MemberId readySuccessor() {
         for (MemberId voter : log.members().voters()) {
             Progress progress = followers.get(voter);
-            if (progress != null && progress.matchIndex() == log.lastIndex()) {
+            if (progress != null && progress.matchIndex() == log.lastIndex() && !progress.isOnProbation()) {
                 return voter;
             }
         }
@@ -181,11 +186,21 @@ final class Leadership {
     // ---- inputs ----
 
     void tick() {
-        followers.values().forEach(Progress::tick);
+        followers.values().forEach(each -> each.tick(log.lastIndex()));
+        flow = majorityFlow();
         ticksToHeartbeat--;
         if (successor != null && --ticksToSucceed == 0) {
             successor = null; // it has not taken over in time, so this leader goes on
         }
+    }
+
+    /** See {@link RaftGroup#sendingTo}. */
+    void sendingTo(long node) {
+        followers.forEach((member, progress) -> {
+            if (member.node() == node) {
+                progress.arriving();
+            }
+        });
     }
 
     /** All entries up to the index are on this member's disk. */
@@ -213,7 +228,11 @@ final class Leadership {
             long newestShared = log.newestShared(rejected.hint()).index();
             progress.rejected(rejected.previousIndex(), newestShared);
         } else if (answer instanceof Message.HeartbeatAnswer heartbeat) {
-            progress.answered(rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round);
+            progress.answered(
+                    rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round, heartbeat.isOnProbation());
+            if (heartbeat.isBusy() && rules.contains(Rule.WAIT_FOR_BUSY_FOLLOWERS)) {
+                progress.arriving();
+            }
         }
     }
 
@@ -276,7 +295,7 @@ final class Leadership {
                 progress.sentSnapshot(log.start().index());
                 return;
             }
-            if (!log.isInMemory(progress.nextIndex()) && progress.silentTicks() >= options.electionTicks()) {
+            if (!log.isInMemory(progress.nextIndex()) && !progress.isAnswering()) {
                 return; // the disk is read again when the follower answers a heartbeat
             }
             List<Entry> entries = log.from(progress.nextIndex(), options.maxMessageBytes());
@@ -293,7 +312,8 @@ final class Leadership {
     private void sendHeartbeat(MemberId to, Progress progress) {
         boolean isLimited = rules.contains(Rule.COMMIT_MATCHING_ENTRIES);
         long commitIndex = Math.min(log.commitIndex(), isLimited ? progress.matchIndex() : log.commitIndex());
-        outbox.sendNow(new Message.Heartbeat(self, to, term, commitIndex, round));
+        boolean staysBlocked = flow == Flow.BLOCKED && !isReplaceable();
+        outbox.sendNow(new Message.Heartbeat(self, to, term, commitIndex, round, staysBlocked));
     }
 
     /** Asks the successor to start an election when it has the whole log, and again with each heartbeat. */
@@ -312,11 +332,47 @@ final class Leadership {
         return rules.contains(Rule.CONFIRM_READS) ? reachedByMajority(round, Progress::round) : round;
     }
 
-    /** Whether this member must stop leading: it was removed, or has not heard from a majority for too long. */
+    Flow flow() {
+        return flow;
+    }
+
+    private Flow majorityFlow() {
+        if (holdsForMajority(each -> each.flow() == Flow.MOVING)) {
+            return Flow.MOVING;
+        }
+        return holdsForMajority(each -> each.flow() != Flow.BLOCKED) ? Flow.STALLED : Flow.BLOCKED;
+    }
+
+    /** The leader counts as one for which the condition holds. */
+    private boolean holdsForMajority(Predicate<Progress> condition) {
+        return reachedByMajority(1, each -> condition.test(each) ? 1 : 0) == 1;
+    }
+
+    /**
+     * The size of a message that is overdue at a majority; 0 if there is none. The time is short, because such a
+     * message can hold up the heartbeats behind it, and so end the leadership early.
+     */
+    long lostBytes() {
+        return -reachedByMajority(0, each -> each.lostTicks() > options.electionTicks() / 2 ? -each.awaitedBytes() : 0);
+    }
+
+    /** Whether the others can elect a leader that may do better. This member's log is too new to vote for it. */
+    private boolean isReplaceable() {
+        List<Progress> electors = log.members().voters().stream()
+                .map(followers::get)
+                .filter(each -> each != null && each.isAnswering())
+                .toList();
+        return (electors.size() >= log.members().majority()
+                        && !electors.stream().allMatch(Progress::isOnProbation))
+                || !rules.contains(Rule.GIVE_WAY_ONLY_TO_A_MAJORITY);
+    }
+
+    /** Whether this member must stop leading: it was removed, hears no majority, or its entries reach none. */
     boolean isOver() {
         boolean isRemoved = !log.members().isVoter(self) && log.membersIndex() <= log.commitIndex();
         boolean isAlone = -reachedByMajority(0, progress -> -progress.silentTicks()) >= options.electionTicks();
         return (isRemoved && rules.contains(Rule.LEAVE_WHEN_REMOVED))
+                || (flow == Flow.BLOCKED && isReplaceable() && rules.contains(Rule.GIVE_WAY_WHEN_BLOCKED))
                 || (isAlone && rules.contains(Rule.STEP_DOWN_WITHOUT_MAJORITY));
     }
 }

@@ -101,10 +101,30 @@ public sealed interface Message {
      * Says that the leader is there, and asks whether the receiver knows of a later term.
      *
      * @param round the newest round of read confirmations
+     * @param isBlocked whether the leader's entries reach no majority, and nobody can take over
      */
-    record Heartbeat(MemberId from, MemberId to, long term, long commitIndex, long round) implements Message {}
+    record Heartbeat(MemberId from, MemberId to, long term, long commitIndex, long round, boolean isBlocked)
+            implements Message {}
 
-    record HeartbeatAnswer(MemberId from, MemberId to, long term, long round) implements Message {}
+    /**
+     * Answers a heartbeat, without waiting for entries to be written.
+     *
+     * @param isBusy whether entries have arrived that the sender can't acknowledge yet
+     * @param isOnProbation see {@link Probation}
+     */
+    record HeartbeatAnswer(MemberId from, MemberId to, long term, long round, boolean isBusy, boolean isOnProbation)
+            implements Message {}
+
+    /** Tests whether a large message arrives. Its term only names the {@link Probation}, and changes no member. */
+    record Probe(MemberId from, MemberId to, long term, int paddingBytes) implements Message {
+        @Override
+        public long sizeBytes() {
+            return OVERHEAD_BYTES + paddingBytes;
+        }
+    }
+
+    /** Has the term of its probe. */
+    record ProbeAnswer(MemberId from, MemberId to, long term) implements Message {}
 
     /** The receiver needs entries that the leader's log no longer has. It must get a checkpoint first. */
     record InstallSnapshot(MemberId from, MemberId to, long term, Snapshot snapshot) implements Message {}

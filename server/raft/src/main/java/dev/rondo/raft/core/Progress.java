@@ -24,6 +24,19 @@ final class Progress {
     private int stalledTicks;
     private int silentTicks;
     private long round;
+    private boolean isOnProbation;
+
+    /** For how long entries were on the way without a sign that any arrive. Sending them again does not reset it. */
+    private int lostTicks;
+    /** The size of the first message on the way, at the last tick that had one. */
+    private long awaitedBytes;
+
+    /** The follower has all that the leader had so many ticks ago. */
+    private long lagTicks;
+    /** The end of the leader's log at one moment, and the ticks since. It gives the next lag. */
+    private long markIndex;
+
+    private long markTicks;
 
     Progress(long nextIndex, RaftOptions options) {
         this.nextIndex = nextIndex;
@@ -48,6 +61,34 @@ final class Progress {
     /** Ticks since the follower's last message. */
     int silentTicks() {
         return silentTicks;
+    }
+
+    int lostTicks() {
+        return lostTicks;
+    }
+
+    long awaitedBytes() {
+        return awaitedBytes;
+    }
+
+    Flow flow() {
+        int ticks = Math.max(lostTicks, silentTicks);
+        if (ticks < options.stalledTicks()) {
+            return Flow.MOVING;
+        }
+        return ticks < options.blockedTicks() + awaitedBytes / BYTES_PER_TICK ? Flow.STALLED : Flow.BLOCKED;
+    }
+
+    boolean isAnswering() {
+        return silentTicks < options.electionTicks();
+    }
+
+    boolean isInSync() {
+        return silentTicks < options.stalledTicks() && lagTicks < options.maxLagTicks();
+    }
+
+    boolean isOnProbation() {
+        return isOnProbation;
     }
 
     /** The newest round of confirmations that the follower has answered. */
@@ -84,12 +125,21 @@ final class Progress {
         silentTicks = 0;
     }
 
-    void answered(long answeredRound) {
+    /** There is a sign that entries get through. */
+    void arriving() {
+        lostTicks = 0;
+    }
+
+    void answered(long answeredRound, boolean onProbation) {
+        isOnProbation = onProbation;
         round = Math.max(round, answeredRound);
     }
 
     void received(long index) {
-        receivedIndex = Math.max(receivedIndex, index);
+        if (index > receivedIndex) {
+            receivedIndex = index;
+            arriving();
+        }
     }
 
     /** The follower has lost what it had only in memory. */
@@ -100,6 +150,7 @@ final class Progress {
     void appended(long index) {
         if (index > matchIndex) {
             matchIndex = index;
+            arriving();
             stalledTicks = 0;
         }
         if (isProbing) {
@@ -122,6 +173,9 @@ final class Progress {
     void rejected(long previousIndex, long newestShared) {
         boolean isNews = isProbing ? previousIndex == nextIndex - 1 : previousIndex > matchIndex;
         if (isNews) {
+            if (isProbing) { // otherwise a small message may have overtaken one that never arrives
+                arriving();
+            }
             isProbing = true;
             forgetInFlight();
             stalledTicks = 0;
@@ -130,8 +184,15 @@ final class Progress {
     }
 
     /** Counts time. If no message was acknowledged for a while, it counts as lost. */
-    void tick() {
+    void tick(long lastIndex) {
         silentTicks++;
+        measureLag(lastIndex);
+        if (!inFlight.isEmpty()) {
+            lostTicks++;
+            awaitedBytes = inFlight.element().sizeBytes;
+        } else if (matchIndex >= lastIndex) {
+            lostTicks = 0;
+        }
         stalledTicks = inFlight.isEmpty() ? 0 : stalledTicks + 1;
         if (inFlight.isEmpty() || stalledTicks < inFlight.element().maxTicks) {
             return;
@@ -141,6 +202,17 @@ final class Progress {
         if (!isProbing) {
             isProbing = true;
             nextIndex = matchIndex + 1;
+        }
+    }
+
+    /** One mark replaces a time for each entry. The result is never too small, and at most twice the true delay. */
+    private void measureLag(long lastIndex) {
+        lagTicks++;
+        markTicks++;
+        if (matchIndex >= markIndex) {
+            lagTicks = matchIndex >= lastIndex ? 0 : markTicks;
+            markIndex = lastIndex;
+            markTicks = 0;
         }
     }
 

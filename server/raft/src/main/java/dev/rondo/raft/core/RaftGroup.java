@@ -41,6 +41,12 @@ public final class RaftGroup {
     private HardState writtenHardState;
     /** The newest term that is on disk. */
     private long storedTerm;
+    /** The end of the entries that are on disk. Only a hint for the leader; nothing is acknowledged by it. */
+    private long storedIndex;
+    /** Whether the caller keeps entries from this member. */
+    private boolean isPostponing;
+    /** What the last heartbeat has said. */
+    private boolean isLeaderBlocked;
     /** The highest commit index that a leader has sent with entries. The log may not reach it yet. */
     private long heardCommitIndex;
 
@@ -54,6 +60,8 @@ public final class RaftGroup {
     private final Set<MemberId> reliableVotes = new HashSet<>();
     /** Not null while this member may lack entries that it has received before its restart. */
     private @Nullable Recovery recovery;
+    /** Not null while this member's large messages may not reach a majority. */
+    private @Nullable Probation probation;
     /** The last pre-vote that could not be answered without entries from the disk. */
     private Message.@Nullable VoteRequest postponedPreVote;
 
@@ -83,6 +91,7 @@ public final class RaftGroup {
         this.hardState = stored.hardState();
         this.writtenHardState = hardState;
         this.storedTerm = hardState.term();
+        this.storedIndex = log.lastIndex();
         if (options.acknowledgement().isBeforeSync() && storedTerm > 0) {
             this.recovery = new Recovery(random.nextLong(), options.recoveryTicks());
         }
@@ -144,6 +153,19 @@ public final class RaftGroup {
     /** Whether this member may lack entries that it has received before its restart. See {@link Recovery}. */
     public boolean isRecovering() {
         return recovery != null;
+    }
+
+    /** Whether the leader's entries reach a majority. A follower learns only of {@link Flow#BLOCKED}. */
+    public Flow flow() {
+        if (leadership != null) {
+            return leadership.flow();
+        }
+        return isLeaderBlocked && isLed() ? Flow.BLOCKED : Flow.MOVING;
+    }
+
+    /** Whether this member's large messages may not reach a majority. See {@link Probation}. */
+    public boolean isOnProbation() {
+        return probation != null;
     }
 
     /** Whether this leader will step down with the next step. Until then, it takes proposals. */
@@ -225,7 +247,10 @@ public final class RaftGroup {
         return leadership == null ? null : leadership.change(next);
     }
 
-    /** Whether a member has almost the whole log, and has answered lately. False if this member does not lead. */
+    /**
+     * Whether a member could take over: it is in sync, lacks few entries, and its links carry large messages. False if
+     * this member does not lead.
+     */
     public boolean hasCaughtUp(MemberId member) {
         return member.equals(self) || leadership != null && leadership.hasCaughtUp(member);
     }
@@ -329,20 +354,42 @@ public final class RaftGroup {
         if (recovery != null && recovery.tick(isLed())) {
             recovery = null;
         }
+        if (probation != null && probation.isPassed(log.members())) {
+            probation = null;
+        } else if (probation != null) {
+            probation.tick(log.members(), outbox);
+        }
         if (leadership != null) {
             leadership.tick();
             return true;
         }
-        boolean isCandidate = quietTicks >= timeoutTicks && log.mayElect(self);
+        int abstainTicks = probation == null ? 0 : options.abstainTicks();
+        boolean isCandidate = quietTicks >= timeoutTicks + abstainTicks && log.mayElect(self);
         if (isCandidate) {
             campaign(rules.contains(Rule.PRE_VOTE) ? Message.Ballot.PRE_VOTE : Message.Ballot.VOTE);
         }
-        return isCandidate;
+        return isCandidate || probation != null;
+    }
+
+    /**
+     * Large messages to a node advance. They may be those of another group. While the caller keeps saying so, an entry
+     * can take any time.
+     */
+    public void sendingTo(long node) {
+        if (leadership != null) {
+            leadership.sendingTo(node);
+        }
+    }
+
+    /** Sets whether entries have arrived that the caller has no room for. The leader then does not blame its links. */
+    public void postponing(boolean yes) {
+        isPostponing = yes;
     }
 
     /** An output is on disk, and all earlier ones too. */
     public void stored(Output output) {
         storedTerm = Math.max(storedTerm, output.term());
+        storedIndex = output.lastIndex();
         if (output.term() != term()) {
             return;
         }
@@ -357,6 +404,16 @@ public final class RaftGroup {
     /** A message has arrived. Messages to other incarnations of this node are ignored. */
     public void receive(Message message) {
         if (!message.to().equals(self) || (message instanceof Message.VoteRequest request && isUnwelcome(request))) {
+            return;
+        }
+        if (message instanceof Message.Probe) {
+            outbox.sendNow(new Message.ProbeAnswer(self, message.from(), message.term()));
+            return;
+        }
+        if (message instanceof Message.ProbeAnswer answer) {
+            if (probation != null) {
+                probation.answered(answer);
+            }
             return;
         }
         if (message.term() > term()) {
@@ -549,6 +606,10 @@ public final class RaftGroup {
     /** Becomes a follower in the current term. */
     private void follow(@Nullable MemberId newLeader) {
         if (leadership != null) {
+            long lostBytes = leadership.lostBytes();
+            if (lostBytes > 0 && rules.contains(Rule.PROBE_BEFORE_LEADING_AGAIN)) {
+                probation = new Probation(self, term(), lostBytes, options);
+            }
             restartTimer(); // it was not running
         }
         role = Role.FOLLOWER;
@@ -561,6 +622,9 @@ public final class RaftGroup {
     private void hear(Message fromLeader) {
         if (leadership != null) {
             throw new IllegalStateException(fromLeader.from() + " and " + self + " both lead in term " + term());
+        }
+        if (leader == null && probation != null) { // a new leader must know it before the first acknowledgement
+            outbox.sendWhenStored(new Message.HeartbeatAnswer(self, fromLeader.from(), term(), 0, false, true));
         }
         follow(fromLeader.from());
         quietTicks = 0;
@@ -594,7 +658,10 @@ public final class RaftGroup {
 
     private void answer(Message.Heartbeat heartbeat) {
         log.commit(heartbeat.commitIndex());
-        Message answer = new Message.HeartbeatAnswer(self, heartbeat.from(), term(), heartbeat.round());
+        isLeaderBlocked = heartbeat.isBlocked();
+        boolean isBusy = isPostponing || storedIndex < log.lastIndex();
+        Message answer =
+                new Message.HeartbeatAnswer(self, heartbeat.from(), term(), heartbeat.round(), isBusy, isOnProbation());
         if (storedTerm == term()) {
             outbox.sendNow(answer); // it promises only the term, so reads need not wait for the disk
         } else {
@@ -643,6 +710,9 @@ public final class RaftGroup {
                 leadership == null ? 0 : leadership.confirmedRound(),
                 wanted,
                 wantedFrom);
+        if (!output.entries().isEmpty()) { // they may replace stored ones
+            storedIndex = Math.min(storedIndex, output.entries().get(0).index() - 1);
+        }
         writtenHardState = hardState;
         restored = null;
         wanted = null;

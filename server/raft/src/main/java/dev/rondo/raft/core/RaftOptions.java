@@ -41,6 +41,26 @@ public record RaftOptions(
                 newRecoveryTicks);
     }
 
+    /** See {@link Flow#STALLED}. */
+    int stalledTicks() {
+        return 2 * electionTicks;
+    }
+
+    /** See {@link Flow#BLOCKED}. The network needs a part of this time to replace a silent connection. */
+    int blockedTicks() {
+        return 8 * electionTicks;
+    }
+
+    /** A member on {@link Probation} leaves the others this time to elect a leader. */
+    int abstainTicks() {
+        return 8 * electionTicks;
+    }
+
+    /** A follower that is in sync has all older entries. */
+    int maxLagTicks() {
+        return 10 * electionTicks;
+    }
+
     /** The size of all messages in flight to a follower, if they are full. */
     public long windowBytes() {
         return (long) maxMessagesInFlight * maxMessageBytes;

@@ -75,6 +75,14 @@ enum Rule {
     REMOVE_ENTRIES_IN_A_NEW_TERM,
     /** A leader that does not hear from a majority stops leading, so that its clients can go elsewhere (thesis 6.2). */
     STEP_DOWN_WITHOUT_MAJORITY,
+    /** A leader whose heartbeats arrive, but whose entries don't, stops leading. */
+    GIVE_WAY_WHEN_BLOCKED,
+    /** It stays if the others can't elect a leader that may do better. */
+    GIVE_WAY_ONLY_TO_A_MAJORITY,
+    /** It stays if its entries arrive and wait for the followers' disks. They would wait under any leader. */
+    WAIT_FOR_BUSY_FOLLOWERS,
+    /** A member whose entries did not arrive proves its links before it leads again. See {@link Probation}. */
+    PROBE_BEFORE_LEADING_AGAIN,
     /** The vote of a member that may have lost received entries counts only if all voters agree. */
     DISTRUST_RECOVERING_VOTERS,
     /** A member has recovered when all entries that it may have lost are committed. */

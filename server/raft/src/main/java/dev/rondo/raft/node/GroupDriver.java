@@ -2,6 +2,7 @@ package dev.rondo.raft.node;
 
 import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.Flow;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
@@ -75,6 +76,9 @@ final class GroupDriver {
     /** The copy of a checkpoint that is under way. */
     private @Nullable Fetch fetching;
 
+    /** What the log last said about this member's links. */
+    private boolean wasBlocked;
+
     private boolean isEnded;
     /** Whether the node will call {@link #step} soon. Changed only by the node. */
     boolean isTouched;
@@ -131,7 +135,9 @@ final class GroupDriver {
         }
         boolean mayApply = applier.tick();
         boolean wasRecovering = group.isRecovering();
+        group.postponing(postponed != null);
         boolean hasWork = group.tick();
+        logLinks();
         if (wasRecovering && !group.isRecovering()) {
             log.warn("No leader has emerged since this node's restart, so it no longer waits for all voters."
                     + " Writes that only the absent voters have may be lost");
@@ -143,6 +149,22 @@ final class GroupDriver {
             group.evict(applier.appliedIndex(), node.options().keptLogBytes());
         }
         return hasWork || mayApply;
+    }
+
+    private void logLinks() {
+        boolean isBlocked = group.role() == RaftGroup.Role.LEADER && group.flow() == Flow.BLOCKED
+                || wasBlocked && group.isOnProbation();
+        if (isBlocked && !wasBlocked) {
+            node.countBlockedLeadership();
+            log.warn(
+                    "Group {}: this node's heartbeats reach a majority, but its entries don't. {}."
+                            + " Check the MTU, firewalls and proxies between the nodes",
+                    number,
+                    group.isSteppingDown() ? "It gives way" : "No other node can take over");
+        } else if (wasBlocked && !isBlocked) {
+            log.info("Group {}: this node's large messages reach a majority again", number);
+        }
+        wasBlocked = isBlocked;
     }
 
     /** Runs a task of this group on the raft thread. Called on any thread. */
@@ -333,6 +355,7 @@ final class GroupDriver {
     }
 
     private void publish(LeaderTerm term) {
+        term.markFlow(group.flow());
         term.markDiskBehind(unsyncedBytes > node.options().maxUnappliedBytes());
         if (tracker != null) {
             term.replicated(tracker.now());

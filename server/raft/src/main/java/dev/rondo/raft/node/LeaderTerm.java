@@ -1,5 +1,6 @@
 package dev.rondo.raft.node;
 
+import dev.rondo.raft.core.Flow;
 import dev.rondo.raft.core.FollowerStatus;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class LeaderTerm {
     private volatile long confirmed;
     private volatile Replication replication = Replication.UNKNOWN;
     private volatile boolean isDiskBehind;
+    private volatile Flow flow = Flow.MOVING;
     private volatile boolean isOver;
     private volatile boolean hasDiverged;
 
@@ -115,6 +117,11 @@ public final class LeaderTerm {
         return committed;
     }
 
+    /** Whether all changes that the machine has made in this term are committed. */
+    public boolean isAllCommitted() {
+        return committed >= proposed && !hasDiverged;
+    }
+
     /** The number of the last record that a reply may report. */
     public long acknowledged() {
         return switch (options.raft().acknowledgement()) {
@@ -142,9 +149,14 @@ public final class LeaderTerm {
         return waitingBytes;
     }
 
-    /** Whether the machine must hold back writes, because too many wait for the majority or for this node's disk. */
+    /** Whether the machine must hold back writes, because the majority or this node's disk does not keep up. */
     public boolean isBacklogFull() {
-        return waitingBytes > options.maxUnappliedBytes() || isDiskBehind;
+        return waitingBytes > options.maxUnappliedBytes() || isDiskBehind || flow == Flow.STALLED;
+    }
+
+    /** Whether the machine must refuse writes, because entries reach no majority and nobody can take over. */
+    public boolean isBlocked() {
+        return flow == Flow.BLOCKED;
     }
 
     /**
@@ -201,6 +213,13 @@ public final class LeaderTerm {
     void markDiskBehind(boolean isBehind) {
         if (isBehind != isDiskBehind) {
             isDiskBehind = isBehind;
+            progressed.run();
+        }
+    }
+
+    void markFlow(Flow now) {
+        if (now != flow) {
+            flow = now;
             progressed.run();
         }
     }

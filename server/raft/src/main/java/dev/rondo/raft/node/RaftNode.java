@@ -51,6 +51,7 @@ public final class RaftNode {
     private final StoreWriter writer;
     private final Mailbox mailbox = new Mailbox();
     private final AtomicLong receivedBytes = new AtomicLong();
+    private final AtomicLong blockedLeaderships = new AtomicLong();
     /** Questions of other threads without an answer yet. */
     private final Map<Object, CompletableFuture<?>> open = new ConcurrentHashMap<>();
 
@@ -124,6 +125,22 @@ public final class RaftNode {
                 messages.forEach(this::deliver);
             });
         }
+    }
+
+    /** See {@link RaftGroup#sendingTo}. */
+    public void sendingTo(long node) {
+        later(() -> {
+            for (GroupDriver driver : groups) {
+                if (driver != null) {
+                    driver.group().sendingTo(node);
+                }
+            }
+        });
+    }
+
+    /** How often this node has led a group whose majority got its heartbeats, but not its entries. */
+    public long blockedLeaderships() {
+        return blockedLeaderships.get();
     }
 
     /**
@@ -458,6 +475,10 @@ public final class RaftNode {
     /** Lets {@link #run} tell the machine that a {@link LeaderTerm} has progressed. */
     void progressed() {
         hasProgressed = true;
+    }
+
+    void countBlockedLeadership() {
+        blockedLeaderships.incrementAndGet();
     }
 
     boolean isDraining() {

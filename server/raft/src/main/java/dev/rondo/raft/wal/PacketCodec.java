@@ -42,6 +42,9 @@ public final class PacketCodec {
     private static final int RECOVERING = 14;
     private static final int RECOVERED = 15;
 
+    private static final int PROBE = 16;
+    private static final int PROBE_ANSWER = 17;
+
     private PacketCodec() {}
 
     /** Returns the packet with these messages. */
@@ -123,6 +126,10 @@ public final class PacketCodec {
             return RECOVERING;
         } else if (message instanceof Message.Recovered) {
             return RECOVERED;
+        } else if (message instanceof Message.Probe) {
+            return PROBE;
+        } else if (message instanceof Message.ProbeAnswer) {
+            return PROBE_ANSWER;
         }
         return message instanceof Message.TimeoutNow ? TIMEOUT_NOW : LATER_TERM;
     }
@@ -140,8 +147,14 @@ public final class PacketCodec {
         } else if (message instanceof Message.Heartbeat heartbeat) {
             out.writeVarint(heartbeat.commitIndex());
             out.writeVarint(heartbeat.round());
+            RaftCodec.writeBoolean(out, heartbeat.isBlocked());
         } else if (message instanceof Message.HeartbeatAnswer answer) {
             out.writeVarint(answer.round());
+            RaftCodec.writeBoolean(out, answer.isBusy());
+            RaftCodec.writeBoolean(out, answer.isOnProbation());
+        } else if (message instanceof Message.Probe probe) {
+            out.writeVarint(probe.paddingBytes());
+            out.write(new byte[probe.paddingBytes()], 0, probe.paddingBytes());
         } else if (message instanceof Message.VoteRequest request) {
             out.writeByte(request.ballot().ordinal());
             RaftCodec.writePosition(out, request.last());
@@ -179,8 +192,13 @@ public final class PacketCodec {
             case APPENDED -> new Message.Appended(from, to, term, in.readVarint());
             case APPEND_REJECTED ->
                 new Message.AppendRejected(from, to, term, in.readVarint(), RaftCodec.readPosition(in));
-            case HEARTBEAT -> new Message.Heartbeat(from, to, term, in.readVarint(), in.readVarint());
-            case HEARTBEAT_ANSWER -> new Message.HeartbeatAnswer(from, to, term, in.readVarint());
+            case HEARTBEAT ->
+                new Message.Heartbeat(from, to, term, in.readVarint(), in.readVarint(), RaftCodec.readBoolean(in));
+            case HEARTBEAT_ANSWER ->
+                new Message.HeartbeatAnswer(
+                        from, to, term, in.readVarint(), RaftCodec.readBoolean(in), RaftCodec.readBoolean(in));
+            case PROBE -> new Message.Probe(from, to, term, in.readBytes(in.readCount(1)).length);
+            case PROBE_ANSWER -> new Message.ProbeAnswer(from, to, term);
             case VOTE_REQUEST -> new Message.VoteRequest(from, to, term, readBallot(in), RaftCodec.readPosition(in));
             case VOTE_ANSWER -> new Message.VoteAnswer(from, to, term, readBallot(in), RaftCodec.readBoolean(in));
             case INSTALL_SNAPSHOT -> new Message.InstallSnapshot(from, to, term, RaftCodec.readSnapshot(in));

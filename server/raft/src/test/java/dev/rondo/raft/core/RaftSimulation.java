@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class RaftSimulation {
     private static final int TICK = 10;
     private static final int ELECTION_TICKS = 10;
+    private static final int MTU_BYTES = 1400;
     private static final int DURATION = 3000;
     /** How long it may take to commit a new entry everywhere after all faults have ended: 50 election timeouts. */
     private static final int MAX_RECOVERY = 50 * ELECTION_TICKS * TICK;
@@ -37,6 +39,8 @@ final class RaftSimulation {
     private final Map<MemberId, Long> pausedUntil = new HashMap<>();
     private final boolean changesMembers;
     private boolean isCalm;
+    /** The member whose large messages are lost. */
+    private @Nullable MemberId narrow;
 
     RaftSimulation(long seed, Acknowledgement level, Set<Rule> rules, Set<Mistake> mistakes, SimulationTrace trace) {
         this.random = new SplittableRandom(seed);
@@ -78,6 +82,18 @@ final class RaftSimulation {
         recover();
     }
 
+    /** After {@link #run}, the leader's large messages are lost for good. Another member must take over. */
+    void narrowTheLeadersLinks() {
+        SimulatedMember old = Objects.requireNonNull(leader());
+        List<MemberId> voters = old.group().members().voters();
+        if (voters.size() < 3 || !nodes.keySet().containsAll(voters)) {
+            return; // the others may be no majority
+        }
+        narrow = old.id;
+        act(old, "propose a large entry", node -> node.propose(new byte[MTU_BYTES]));
+        awaitProgress(old.group().lastIndex());
+    }
+
     /** Repeats an action in random intervals. */
     private void repeat(int meanDelay, Runnable action) {
         time.after(1 + random.nextInt(2 * meanDelay), () -> {
@@ -111,6 +127,9 @@ final class RaftSimulation {
     }
 
     private void send(Message message) {
+        if (message.from().equals(narrow) && message.sizeBytes() > MTU_BYTES) {
+            return;
+        }
         network.send(message.from().node(), message.to().node(), () -> deliver(message));
     }
 
@@ -312,7 +331,10 @@ final class RaftSimulation {
         network.calm();
         pausedUntil.clear();
         nodes.values().forEach(this::restart);
-        long committed = checks.committed();
+        awaitProgress(checks.committed());
+    }
+
+    private void awaitProgress(long committed) {
         long end = time.now() + MAX_RECOVERY;
         while (!hasRecovered(committed)) {
             if (time.now() > end) {

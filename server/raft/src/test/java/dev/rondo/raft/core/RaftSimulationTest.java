@@ -2,6 +2,7 @@ package dev.rondo.raft.core;
 
 import static dev.rondo.raft.core.Acknowledgement.IN_MEMORY;
 import static dev.rondo.raft.core.Acknowledgement.SYNCED;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.EnumSet;
@@ -58,6 +59,16 @@ class RaftSimulationTest {
     void noSingleFailureLosesAnEntryThatAMajorityHasReceived() {
         LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES / 2) : LongStream.of(SCHEDULE);
         seeds.parallel().forEach(seed -> run(seed, IN_MEMORY));
+    }
+
+    @Test
+    void aLeaderThatLosesItsLargeMessagesIsReplacedAfterAnySchedule() {
+        LongStream.range(FIRST, FIRST + SCHEDULES / 10).parallel().forEach(seed -> {
+            RaftSimulation simulation = new RaftSimulation(
+                    seed, seed % 2 == 0 ? SYNCED : IN_MEMORY, ALL, Set.of(), new SimulationTrace(false));
+            simulation.run();
+            assertDoesNotThrow(simulation::narrowTheLeadersLinks, "seed " + seed);
+        });
     }
 
     @Test

@@ -52,6 +52,9 @@ final class RuleSchedules {
             case KEEP_COMMITTED_ENTRIES -> helpWithoutACommittedEntry(group);
             case REMOVE_ENTRIES_IN_A_NEW_TERM -> helpBetweenTwoMessagesOfALeader(group);
             case STEP_DOWN_WITHOUT_MAJORITY -> leaderAlone(group);
+            case GIVE_WAY_WHEN_BLOCKED, PROBE_BEFORE_LEADING_AGAIN -> FlowTest.leaderLosesLargeMessages(group);
+            case GIVE_WAY_ONLY_TO_A_MAJORITY -> FlowTest.allLoseLargeMessages(group);
+            case WAIT_FOR_BUSY_FOLLOWERS -> FlowTest.allDisksStall(group);
             case DISTRUST_RECOVERING_VOTERS -> RecoverySchedules.quickRestartOfTheLeader(group);
             case RECOVER_WHEN_COMMITTED -> RecoverySchedules.heartbeatBeforeTheLostEntry(group);
             case RECOVER_EACH_RESTART -> RecoverySchedules.answerToAnEarlierRestart(group);

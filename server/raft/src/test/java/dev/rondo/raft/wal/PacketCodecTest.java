@@ -53,8 +53,10 @@ class PacketCodecTest {
             new Message.Recovering(B, A, 3, -5),
             new Message.Recovered(A, B, 3, MAX),
             new Message.AppendRejected(B, A, 3, 300, new Position(-1, -1)),
-            new Message.Heartbeat(A, B, 3, 128, 5),
-            new Message.HeartbeatAnswer(B, A, 3, 5),
+            new Message.Heartbeat(A, B, 3, 128, 5, true),
+            new Message.HeartbeatAnswer(B, A, 3, 5, true, false),
+            new Message.Probe(A, B, 3, 4),
+            new Message.ProbeAnswer(B, A, 3),
             new Message.InstallSnapshot(A, B, 3, new Snapshot(99, 2, MEMBERS)),
             new Message.TimeoutNow(A, B, 3),
             new Message.NewerLog(
@@ -102,7 +104,7 @@ class PacketCodecTest {
     @Test
     void heartbeatsOfManyGroupsAreSmall() {
         List<GroupMessage> heartbeats = IntStream.range(0, 64)
-                .mapToObj(group -> new GroupMessage(group, new Message.Heartbeat(A, B, 100, 1_000_000, 50_000)))
+                .mapToObj(group -> new GroupMessage(group, new Message.Heartbeat(A, B, 100, 1_000_000, 50_000, false)))
                 .toList();
         assertTrue(encode(heartbeats).length < 64 * 12);
     }

@@ -60,8 +60,10 @@ final class GroupHost implements AutoCloseable {
      *
      * @param needed the members that must not leave
      * @param caughtUp those that answer, and have almost all entries
+     * @param lagging the number of voters that are not in sync
      */
-    private record Roster(LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp) {}
+    private record Roster(
+            LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp, int lagging) {}
 
     private final String cluster;
     private final WriteAheadLog store;
@@ -184,6 +186,11 @@ final class GroupHost implements AutoCloseable {
         node.receive(messages);
     }
 
+    /** See {@link RaftGroup#sendingTo}. */
+    void sendingTo(NodeId peer) {
+        node.sendingTo(PeerTable.number(peer));
+    }
+
     /** The number of other nodes that have every committed change: the least of all groups that this node serves. */
     int replicasOfWrites() {
         int least = Integer.MAX_VALUE;
@@ -204,6 +211,7 @@ final class GroupHost implements AutoCloseable {
                         .filter(group -> served.of(group) != null)
                         .count());
         text.field("raft_leaderships_ended", served.endedTerms());
+        text.field("raft_leaderships_blocked", node.blockedLeaderships());
         text.field("raft_refused_log_full", served.refusals());
         text.field("raft_checkpoints_failed", data.failedCheckpoints());
         data.describe(text);
@@ -214,6 +222,10 @@ final class GroupHost implements AutoCloseable {
     void addTo(Metrics metrics) {
         stats.addTo(metrics);
         data.addTo(metrics);
+        metrics.counter(
+                "rondo_raft_leaderships_blocked_total",
+                "Times that a majority got the heartbeats of this leader, but not its entries",
+                node.blockedLeaderships());
         metrics.counter(
                 "rondo_raft_checkpoints_failed_total",
                 "Checkpoints that ended with an error",
@@ -228,6 +240,12 @@ final class GroupHost implements AutoCloseable {
     int replicas(int group) {
         Roster known = rosters.get(group);
         return known == null ? HashedPlan.VOTERS - 1 : known.members.voters().size() - 1;
+    }
+
+    /** Those of the {@link #replicas} that count for min-replicas-to-write. */
+    int inSyncReplicas(int group) {
+        Roster known = rosters.get(group);
+        return replicas(group) - (known != null && known.term == served.of(group) ? known.lagging : 0);
     }
 
     // ---- regular work ----
@@ -306,6 +324,11 @@ final class GroupHost implements AutoCloseable {
     /** Whether the disk refuses checkpoints. Then this node passes its leaderships on, and gets none. */
     boolean isDiskFailing() {
         return data.isDiskFailing();
+    }
+
+    /** The groups of this node, about a second ago. */
+    GroupStats stats() {
+        return stats;
     }
 
     /** Reads the stats of all groups. Leaves a group if its leader does not count on this node any more. */
@@ -415,7 +438,10 @@ final class GroupHost implements AutoCloseable {
             List<MemberId> needed = raft.neededMembers();
             List<MemberId> caughtUp = needed.stream().filter(raft::hasCaughtUp).toList();
             placement.next(raft.self(), raft.members(), caughtUp).ifPresent(change -> make(group, change, raft));
-            rosters.set(group, new Roster(term, raft.members(), raft.neededMembers(), caughtUp));
+            int lagging = (int) raft.followers().stream()
+                    .filter(each -> each.isVoter() && !each.isInSync())
+                    .count();
+            rosters.set(group, new Roster(term, raft.members(), raft.neededMembers(), caughtUp, lagging));
             return true;
         });
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft;
 
+import dev.rondo.raft.core.Flow;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -15,11 +16,26 @@ import org.jspecify.annotations.Nullable;
 
 /** The last known stats of this node's groups, for INFO and the metrics. Thread-safe. */
 final class GroupStats {
-    /** What INFO shows of a group. */
+    /** What is known of a group. */
     private record Sample(
-            RaftGroup.Role role, long term, long commitIndex, long lag, long logBytes, @Nullable MemberId leader) {
+            RaftGroup.Role role,
+            long term,
+            long commitIndex,
+            long lag,
+            long logBytes,
+            @Nullable MemberId leader,
+            Flow flow,
+            boolean isOnProbation) {
         static Sample of(RaftGroup raft) {
-            return new Sample(raft.role(), raft.term(), raft.commitIndex(), raft.lag(), raft.logBytes(), raft.leader());
+            return new Sample(
+                    raft.role(),
+                    raft.term(),
+                    raft.commitIndex(),
+                    raft.lag(),
+                    raft.logBytes(),
+                    raft.leader(),
+                    raft.flow(),
+                    raft.isOnProbation());
         }
 
         String text() {
@@ -42,6 +58,21 @@ final class GroupStats {
     boolean isLeader(int group) {
         Sample last = stats.get(group);
         return last != null && last.role() == RaftGroup.Role.LEADER;
+    }
+
+    /** Whether this node has groups, and the entries of none of their leaders reach a majority. */
+    boolean areAllBlocked() {
+        return stats().findAny().isPresent() && stats().allMatch(each -> each.flow() == Flow.BLOCKED);
+    }
+
+    /** Whether this node leads a group in which its entries reach no majority. */
+    boolean leadsBlockedGroup() {
+        return stats().anyMatch(each -> each.role() == RaftGroup.Role.LEADER && each.flow() == Flow.BLOCKED);
+    }
+
+    /** Whether this node's probes fail in a group that has a leader, so that absent nodes don't explain it. */
+    boolean losesLargeMessages() {
+        return stats().anyMatch(each -> each.isOnProbation() && each.leader() != null);
     }
 
     /** Writes a line for each group. */

@@ -295,11 +295,23 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (running != null && running.isDiskFailing() && served.any() < 0) { // it has given its leaderships away
             return "The disk is full or failing: the checkpoints of the Raft groups can't be written.";
         }
+        if (running != null
+                && (running.stats().leadsBlockedGroup() || running.stats().areAllBlocked())) {
+            return "The primary's writes reach no majority, and no other node can take over.";
+        }
         String refusal = plans.admissionRefusal();
         if (refusal != null) {
             return refusal;
         }
         return clock.isAgreed(clock.nowMs()) ? null : "The clocks of the nodes do not agree on the time.";
+    }
+
+    /** Why this node may not lead, as a sentence; null if its links are not known to be faulty. */
+    public @Nullable String linkFault() {
+        GroupHost running = host;
+        return running != null && running.stats().losesLargeMessages()
+                ? "The node's large messages do not reach the other nodes. Check the MTU, firewalls and proxies."
+                : null;
     }
 
     @Override
@@ -465,6 +477,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             if (!hasFounded) {
                 found(running);
             }
+            service.transport().takeAdvanced(Purpose.BULK).forEach(running::sendingTo);
             plans.tick();
             running.tick(peerTable, plans);
             transfers.tick();
@@ -753,7 +766,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private int replicas(int ofGroup) {
         GroupHost running = host;
-        return running == null ? 0 : running.replicas(ofGroup);
+        return running == null ? 0 : running.inSyncReplicas(ofGroup);
     }
 
     private void announceSoon() {

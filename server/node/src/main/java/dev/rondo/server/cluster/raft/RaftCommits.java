@@ -137,6 +137,12 @@ public final class RaftCommits implements CommitMode {
     }
 
     @Override
+    public boolean isBlocked(Slot slot) {
+        LeaderTerm term = served.of(slot);
+        return term != null && term.isBlocked();
+    }
+
+    @Override
     public boolean redirectsLate() {
         return true;
     }

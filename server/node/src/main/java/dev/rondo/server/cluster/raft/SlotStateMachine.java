@@ -233,22 +233,23 @@ public final class SlotStateMachine implements StateMachine {
     @Override
     public void follows(int group, long term, @Nullable MemberId leader) {
         LeaderTerm ended = served.of(group);
-        boolean isCut;
         synchronized (parts[group]) {
             Part part = parts[group];
             part.leader = leader == null ? null : nodes.apply(leader);
-            isCut = follow(group);
-            if (ended != null && ended.committed() < ended.proposed()) {
-                part.uncommitted = ended;
+            if (ended != null) {
+                part.uncommitted = ended; // writes go on until each slot is locked, so none may be read before that
+            }
+            if (follow(group) && ended != null) {
+                ended.diverged();
+            }
+            if (ended != null && ended.isAllCommitted()) {
+                part.uncommitted = null;
                 follow(group);
             }
         }
         served.end(group);
         if (ended != null) {
             log.debug("This node does not serve group {} any more", group);
-            if (isCut) {
-                ended.diverged();
-            }
         }
         listener.leaderChanged();
     }
@@ -290,7 +291,7 @@ public final class SlotStateMachine implements StateMachine {
                 part.isBehind = part.lastTask == part.taskAtTick && !part.lastTask.isDone();
                 part.taskAtTick = part.lastTask;
                 LeaderTerm ended = parts[group].uncommitted;
-                boolean isCommitted = ended != null && ended.committed() >= ended.proposed();
+                boolean isCommitted = ended != null && ended.isAllCommitted();
                 if (isCommitted && parts[group].lastTask.isDone()) { // a change under way can have a slot's lock
                     parts[group].uncommitted = null;
                     follow(group);

@@ -37,6 +37,11 @@ public record SlotCoverage(int assigned, int failed, int primaries) {
         return unserved() == 0;
     }
 
+    /** Whether no slot is served. */
+    public boolean isEmpty() {
+        return assigned == failed;
+    }
+
     public int unserved() {
         return SlotTable.SLOTS - assigned + failed;
     }

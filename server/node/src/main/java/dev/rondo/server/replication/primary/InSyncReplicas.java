@@ -83,6 +83,11 @@ public final class InSyncReplicas {
             return !isSyncing && !ended && hasReached(startedAt);
         }
 
+        /** Whether the replica is complete and recent. One that lags is still better than none in a failover. */
+        boolean isInSync() {
+            return isComplete() && !stream.isLagging();
+        }
+
         /** Whether the peer has applied the slot's effects up to a stream offset. Any thread. */
         boolean hasReached(long offset) {
             return stream.acknowledged() >= offset && !refused && !stream.isClosed();
@@ -143,20 +148,20 @@ public final class InSyncReplicas {
         requireNobody(slot);
     }
 
-    /** The number of peers that have a complete replica of the (locked) slot and receive its effects. */
+    /** The number of peers that have a complete replica of the (locked) slot and keep up with its effects. */
     int followers(int slot) {
         int count = 0;
         for (SlotSubscription subscription : of(slot)) {
-            count += subscription.isSyncing || subscription.isOver() ? 0 : 1;
+            count += subscription.isSyncing || subscription.isOver() || subscription.stream.isLagging() ? 0 : 1;
         }
         return count;
     }
 
-    /** The number of peers that have confirmed a complete replica of the slot. Any thread. */
+    /** The number of peers that have confirmed a complete replica of the slot, and keep up. Any thread. */
     public int complete(int slot) {
         int count = 0;
         for (SlotSubscription subscription : of(slot)) {
-            count += subscription.isComplete() ? 1 : 0;
+            count += subscription.isInSync() ? 1 : 0;
         }
         return count;
     }
@@ -171,7 +176,7 @@ public final class InSyncReplicas {
     public List<NodeId> completePeers(int slot) {
         List<NodeId> peers = new ArrayList<>();
         for (SlotSubscription subscription : of(slot)) {
-            if (subscription.isComplete()) {
+            if (subscription.isInSync()) {
                 peers.add(subscription.stream.peer());
             }
         }

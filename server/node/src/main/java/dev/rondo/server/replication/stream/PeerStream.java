@@ -44,6 +44,9 @@ public final class PeerStream implements AutoCloseable {
     /** Maximum number of arrays that are kept for later messages. Full syncs fill about this many in one go. */
     private static final int MAX_SPARE = 8;
 
+    /** A peer that is in sync has applied all older records. A Raft group has the same bound. */
+    private static final long MAX_LAG_SECONDS = 5;
+
     private final long id;
     private final long limitBytes;
     private final Transport transport;
@@ -65,6 +68,15 @@ public final class PeerStream implements AutoCloseable {
 
     private volatile long acknowledged;
     private volatile long acknowledgedAtNs;
+
+    /** Whether the peer lacks records. If so, it has those from before {@link #behindSinceNs}. Written under this. */
+    private volatile boolean isBehind;
+
+    private volatile long behindSinceNs;
+    /** The end of the stream at one moment. It replaces a time for each record. Guarded by this. */
+    private long mark;
+
+    private long markedAtNs;
     /**
      * The offsets that {@link #hasReachedAwaited} reports once they are acknowledged: the next one and the last one.
      */
@@ -167,6 +179,9 @@ public final class PeerStream implements AutoCloseable {
 
     private synchronized long enqueue(byte[] bytes, int length) {
         appended += length;
+        if (!isBehind) {
+            measureLag();
+        }
         if (closed || overflowed) {
             return appended;
         }
@@ -300,8 +315,27 @@ public final class PeerStream implements AutoCloseable {
         return Math.min(maxBacklogBytes, limitBytes / 2) - backlog();
     }
 
-    public long secondsSinceAcknowledged() {
-        return (settings.nanoTime().getAsLong() - acknowledgedAtNs) / 1_000_000_000L;
+    /** The peer has applied all records that are older than this. It is at most twice the true delay. */
+    public long lagSeconds() {
+        return isBehind ? (settings.nanoTime().getAsLong() - behindSinceNs) / 1_000_000_000L : 0;
+    }
+
+    /** Whether the peer is too far behind to count as in sync. */
+    public boolean isLagging() {
+        return lagSeconds() >= MAX_LAG_SECONDS;
+    }
+
+    /** Called for each acknowledgement, and for the first record that the peer lacks. Others read no clock. */
+    private synchronized void measureLag() {
+        if (acknowledged >= appended) {
+            isBehind = false;
+        } else if (acknowledged >= mark) {
+            long nowNs = settings.nanoTime().getAsLong();
+            behindSinceNs = isBehind ? markedAtNs : nowNs;
+            isBehind = true;
+            mark = appended;
+            markedAtNs = nowNs;
+        }
     }
 
     public boolean isClosed() {
@@ -319,6 +353,7 @@ public final class PeerStream implements AutoCloseable {
             mayBeHeldUp = appended - acknowledged >= settings.unacknowledgedBytes()
                     || appended - offset >= settings.messageBytes();
             acknowledged = offset;
+            measureLag();
             acknowledgedAtNs = settings.nanoTime().getAsLong();
         }
         if (mayBeHeldUp && senderIdle) {

@@ -202,7 +202,7 @@ class RaftClusterTest {
         AtomicLong term = new AtomicLong(LATE_TERM);
         SlotState slot = service.replication().states().of(0);
         await().until(() -> {
-            Message heartbeat = new Message.Heartbeat(leader, self, term.incrementAndGet(), 0, 0);
+            Message heartbeat = new Message.Heartbeat(leader, self, term.incrementAndGet(), 0, 0, false);
             ByteBuffer packet = PacketCodec.encode(List.of(new GroupMessage(0, heartbeat)));
             byte[] body = new byte[packet.remaining()];
             packet.get(body);

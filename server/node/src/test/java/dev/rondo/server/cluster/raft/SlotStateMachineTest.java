@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,7 @@ class SlotStateMachineTest {
     private final ServedGroups served = new ServedGroups();
     private final Deque<Runnable> background = new ArrayDeque<>();
     private final List<Slot> left = new ArrayList<>();
+    private final Set<Phase> phasesWhenLeft = EnumSet.noneOf(Phase.class);
     private final List<Throwable> failures = new ArrayList<>();
     private int leaderChanges;
     private CheckpointFolder folder;
@@ -78,7 +80,10 @@ class SlotStateMachineTest {
                 new CheckpointTransfers(
                         folder, (to, kind, body) -> {}, member -> null, () -> 0, background::add, file -> true),
                 member -> member.equals(LEADER) ? NODE_OF_LEADER : null,
-                left::add,
+                each -> {
+                    left.add(each);
+                    phasesWhenLeft.add(states.of(each).phase());
+                },
                 () -> {},
                 background::add,
                 background::add,
@@ -219,6 +224,14 @@ class SlotStateMachineTest {
         assertEquals(List.of(cause), failures);
     }
 
+    @Test
+    void anUncommittedWriteIsNotReadableEvenWhileTheLeadershipEnds() {
+        beginEmpty();
+        lead().term.propose(new byte[1]);
+        replicated.follows(GROUP, 6, LEADER);
+        assertEquals(Set.of(Phase.MISSING), phasesWhenLeft);
+    }
+
     // ---- scripts ----
 
     @Test
@@ -230,6 +243,8 @@ class SlotStateMachineTest {
         assertFalse(slot.isOccupied());
         assertEquals(1, script.lostSlots());
         assertTrue(term.hasDiverged(), "the slot may have changes that will never be in the log");
+        replicated.tick();
+        assertEquals(Phase.MISSING, phase(), "nobody may read these changes");
         assertEquals(List.of(), term.openRecords());
     }
 

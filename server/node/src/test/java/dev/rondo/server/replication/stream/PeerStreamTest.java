@@ -69,6 +69,28 @@ class PeerStreamTest {
     }
 
     @Test
+    void theLagIsTheAgeOfWhatThePeerLacks() {
+        Loops idle = (name, loop) -> () -> {};
+        AtomicLong seconds = new AtomicLong();
+        StreamSettings settings = new StreamSettings(idle, () -> seconds.get() * 1_000_000_000, 4096, 1 << 20, 0);
+        PeerStream stream = new PeerStream(
+                settings, PEER, 7, LIMIT_BYTES, (message, length) -> true, (broken, reason) -> fail(reason));
+        stream.start();
+
+        seconds.set(100);
+        stream.append(record(new byte[100]));
+        assertEquals(0, stream.lagSeconds(), "idle time does not count");
+
+        for (int offset = 1; offset <= 5; offset++) {
+            seconds.incrementAndGet();
+            stream.acknowledge(offset);
+            assertEquals(offset == 5, stream.isLagging(), "a trickle does not help");
+        }
+        stream.acknowledge(stream.end());
+        assertEquals(0, stream.lagSeconds());
+    }
+
+    @Test
     void aPeerThatOwesAnAcknowledgementIsAskedWhereItStands() {
         Peer peer = new Peer();
         peer.acknowledging = false;

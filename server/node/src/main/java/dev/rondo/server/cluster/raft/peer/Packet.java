@@ -22,7 +22,7 @@ public record Packet(List<GroupMessage> messages, long sizeBytes, boolean isBulk
      * Packs messages to one node. If they are large together, there are two rules:
      *
      * <ul>
-     *   <li>All entries are bulk. If a small one overtook a large one, the follower would reject it, and
+     *   <li>Entries and probes are bulk. If a small one overtook a large one, the follower would reject it, and
      *       the leader would send both again. A small entry of a later call can still cause this.
      *   <li>Heartbeats, votes and answers are not. Waiting behind entries, they could cause elections.
      * </ul>
@@ -35,8 +35,9 @@ public record Packet(List<GroupMessage> messages, long sizeBytes, boolean isBulk
         List<GroupMessage> urgent = new ArrayList<>();
         List<GroupMessage> withEntries = new ArrayList<>();
         for (GroupMessage each : messages) {
-            boolean hasEntries =
-                    each.message() instanceof Message.AppendRequest || each.message() instanceof Message.NewerLog;
+            boolean hasEntries = each.message() instanceof Message.AppendRequest
+                    || each.message() instanceof Message.NewerLog
+                    || each.message() instanceof Message.Probe;
             (hasEntries ? withEntries : urgent).add(each);
         }
         List<Packet> packets = new ArrayList<>();

@@ -66,8 +66,9 @@ final class KeyspaceLog implements ScriptCache.Listener {
     /** The last records of {@link #tailTerm}, at least those that are not committed. */
     private final Deque<byte[]> tail = new ArrayDeque<>();
 
-    private @Nullable LeaderTerm tailTerm;
+    private volatile @Nullable LeaderTerm tailTerm;
     private volatile @Nullable LeaderTerm term;
+    private volatile @Nullable Proposal lastWrite;
     private volatile Contents contents = Contents.INCOMPLETE;
     private volatile long offset;
     private Consumer<Effects> observer = effects -> {};
@@ -81,6 +82,20 @@ final class KeyspaceLog implements ScriptCache.Listener {
     /** The term in which this node is the primary; null if it is not. */
     @Nullable LeaderTerm term() {
         return term;
+    }
+
+    /**
+     * The last term in which this node was the primary. The keys have all its records, committed or not. It becomes
+     * null in a rollback, after the keys have ceased to be clean.
+     */
+    @Nullable LeaderTerm tailTerm() {
+        return tailTerm;
+    }
+
+    /** No record of a term after this one has changed a key. */
+    long lastWriteOf(LeaderTerm of) {
+        Proposal last = lastWrite;
+        return last != null && last.term == of ? last.number : of.proposed();
     }
 
     /** The offset of the last record that the keys have. */
@@ -123,6 +138,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
         }
         tail.clear();
         tailTerm = next;
+        lastWrite = new Proposal(next, 0);
         term = next;
         publishRole();
         return true;
@@ -159,6 +175,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
         if (proposal == null) {
             markDirty(effects);
         } else {
+            lastWrite = proposal;
             observer.accept(effects);
         }
         return proposal;
@@ -224,6 +241,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
         tail.clear();
         dirtyKeys.clear();
         publishRole();
+        tailTerm = null;
     }
 
     /** Called when the keys are those of a checkpoint. */
@@ -246,6 +264,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
                 unit.effects().forEach(effect -> markDirty(effect.command()));
             }
         }
+        tailTerm = null;
         return writes;
     }
 

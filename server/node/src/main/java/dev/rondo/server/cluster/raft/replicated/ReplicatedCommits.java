@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  *       that is.
  *   <li>A read waits only in mode {@code raft}: until everything before it is committed, and a quorum has confirmed
  *       that this node is still the primary.
+ *   <li>A local read, as at {@code replica-port}, may be stale and needs no confirmation. In mode {@code raft}, it
+ *       still waits for the commit of the writes that this node has made as the primary.
  *   <li>A write that changes nothing waits like such a read, and also in mode {@code replica}.
  * </ul>
  */
@@ -37,8 +39,11 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     static final String UNCONFIRMED_READ =
             "NOQUORUM No majority has confirmed in time that this node is the primary" + NOTHING_CHANGED;
 
-    /** A replica counts for min-replicas-to-write until it was silent for so many ticks of Raft, which is a second. */
-    private static final int MAX_SILENT_TICKS = 20;
+    private enum Access {
+        WRITE,
+        READ,
+        LOCAL_READ
+    }
 
     /**
      * What a reply depends on.
@@ -46,7 +51,11 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
      * @param term null if this node was not the primary
      * @param record the last record of the term that the request has made or seen
      */
-    private record Awaited(@Nullable LeaderTerm term, long record, boolean isRead) {}
+    private record Awaited(@Nullable LeaderTerm term, long record, Access access) {
+        boolean isRead() {
+            return access != Access.WRITE;
+        }
+    }
 
     private record Pending(List<Awaited> all) implements CommitLedger.PendingCommits {}
 
@@ -124,13 +133,19 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         return term == null
                 ? 0
                 : (int) term.followers().stream()
-                        .filter(each -> each.isVoter() && each.silentTicks() < MAX_SILENT_TICKS)
+                        .filter(each -> each.isVoter() && each.isInSync())
                         .count();
     }
 
     @Override
     public boolean refusesWrite(Slot slot) {
         return isLogFull.getAsBoolean();
+    }
+
+    @Override
+    public boolean isBlocked(Slot slot) {
+        LeaderTerm term = log.term();
+        return term != null && term.isBlocked();
     }
 
     @Override
@@ -189,9 +204,9 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         public void commit(Effects effects, long nowMs) {
             KeyspaceLog.Proposal proposal = append(effects, nowMs);
             if (proposal == null) {
-                all.add(new Awaited(null, 0, false));
+                all.add(new Awaited(null, 0, Access.WRITE));
             } else if (proposal.term().acknowledged() < proposal.number() || confirmsReads) {
-                all.add(new Awaited(proposal.term(), proposal.number(), false));
+                all.add(new Awaited(proposal.term(), proposal.number(), Access.WRITE));
             }
         }
 
@@ -215,15 +230,25 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         }
 
         private void awaitConfirmation() {
-            LeaderTerm term = log.term();
-            all.add(new Awaited(term, term == null ? 0 : term.proposed(), true));
+            LeaderTerm term = log.tailTerm();
+            all.add(new Awaited(term, term == null ? 0 : term.proposed(), Access.READ));
         }
 
         @Override
         public void readLocally(int first) {
             if (first < all.size()) {
-                all.subList(first, all.size()).removeIf(Awaited::isRead);
+                List<Awaited> request = all.subList(first, all.size());
+                request.removeIf(each -> each.isRead() && (!confirmsReads || hasSeenOnlyCommitted(each)));
+                request.replaceAll(
+                        each -> each.isRead() ? new Awaited(each.term, each.record, Access.LOCAL_READ) : each);
             }
+        }
+
+        /** A rollback can have begun after the request passed its gates. */
+        private boolean hasSeenOnlyCommitted(Awaited read) {
+            return read.term == null
+                    ? log.isClean()
+                    : read.term.committed() >= Math.min(read.record, log.lastWriteOf(read.term));
         }
 
         @Override
@@ -266,7 +291,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
         Quorum(List<Awaited> all) {
             this.all = all;
-            this.asked = all.stream().anyMatch(Awaited::isRead) ? log.term() : null;
+            this.asked = all.stream().anyMatch(each -> each.access == Access.READ) ? log.term() : null;
             this.confirmation = asked == null ? 0 : asked.read();
         }
 
@@ -276,7 +301,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
             if (term == null) {
                 return false;
             }
-            if (!each.isRead) {
+            if (each.access != Access.READ) {
                 return term.acknowledged() >= each.record;
             }
             long acknowledged = term.acknowledged();
@@ -284,11 +309,17 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
                     || acknowledged == each.record && term == asked && term.confirmed() >= confirmation;
         }
 
+        /** A local read outlasts the term, so that it does not fail in an orderly switch. */
+        private boolean mayBeMet(Awaited each) {
+            return each.term != null
+                    && (each.access == Access.LOCAL_READ ? each.term == log.tailTerm() : !each.term.isOver());
+        }
+
         @Override
         public boolean decide() {
             for (; decided < all.size(); decided++) {
                 Awaited next = all.get(decided);
-                if (next.term != null && !next.term.isOver() && !isMet(next)) {
+                if (mayBeMet(next) && !isMet(next)) {
                     return false;
                 }
             }
@@ -320,7 +351,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
             if (request.stream().allMatch(Awaited::isRead)) {
                 return UNCONFIRMED_READ;
             }
-            return request.stream().allMatch(each -> each.isRead || each.term == null)
+            return request.stream().allMatch(each -> each.isRead() || each.term == null)
                     ? ROLLED_BACK
                     : RaftCommits.UNKNOWN_OUTCOME;
         }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class PacketTest {
     private static final MemberId FROM = new MemberId(1, 1);
     private static final MemberId TO = new MemberId(2, 1);
-    private static final GroupMessage HEARTBEAT = new GroupMessage(1, new Message.Heartbeat(FROM, TO, 1, 0, 0));
+    private static final GroupMessage HEARTBEAT = new GroupMessage(1, new Message.Heartbeat(FROM, TO, 1, 0, 0, false));
 
     private static GroupMessage entry(long index, int bytes) {
         List<Entry> entries = List.of(new Entry(index, 1, new Entry.Command(new byte[bytes])));
@@ -22,6 +22,16 @@ class PacketTest {
 
     private static Packet packet(boolean isBulk, GroupMessage... messages) {
         return new Packet(List.of(messages), GroupMessage.sizeBytes(List.of(messages)), isBulk);
+    }
+
+    @Test
+    void aProbeNeverHoldsUpHeartbeats() {
+        GroupMessage probe = new GroupMessage(1, new Message.Probe(FROM, TO, 1, 64 * 1024));
+        assertEquals(
+                List.of(false, true),
+                Packet.of(List.of(probe, HEARTBEAT)).stream()
+                        .map(Packet::isBulk)
+                        .toList());
     }
 
     @Test

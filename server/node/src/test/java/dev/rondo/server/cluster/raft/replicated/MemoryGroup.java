@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.StoredState;
@@ -164,6 +165,9 @@ final class MemoryGroup {
         final ReplicatedData data;
         long commandTimeMs = NOW_MS;
         boolean isCutOff;
+        boolean losesLargeMessages;
+        /** Whether commands come from a client of the replica port. */
+        boolean readsLocally;
         /** Lets the log seem long, until the next checkpoint. */
         boolean wantsCheckpoint;
 
@@ -205,13 +209,19 @@ final class MemoryGroup {
                     stats.newShard(),
                     new SplittableRandom(1),
                     new KeyspaceEvents(new Broker(Relay.NONE)));
-            Network network =
-                    (to, messages) -> deliver(requireNonNull(peers.node(to)), node -> node.raft.receive(messages));
+            Network network = (to, messages) ->
+                    deliver(requireNonNull(peers.node(to)), node -> node.raft.receive(passing(messages)));
             raft = new RaftNode(
                     group -> member,
                     options,
                     new Environment(this, Runnable::run, network, () -> nowNs, new SplittableRandom(number)),
                     data.stateMachine());
+        }
+
+        private List<GroupMessage> passing(List<GroupMessage> messages) {
+            return messages.stream()
+                    .filter(each -> !losesLargeMessages || each.sizeBytes() <= 1400)
+                    .toList();
         }
 
         private void send(NodeId to, PeerSender.Kind kind, byte[] body) {
@@ -262,6 +272,9 @@ final class MemoryGroup {
                 call.commit();
             } finally {
                 locks.unlock();
+            }
+            if (readsLocally) {
+                ledger.readLocally(0);
             }
             return new Reply(ledger.size(), ledger.take());
         }

@@ -1,0 +1,113 @@
+package dev.rondo.server.cluster.raft.replicated;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotSame;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Node;
+import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Reply;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What clients get from a primary whose writes reach no majority. */
+class ReplicatedHealthTest {
+    private static final String LARGE_WRITE = "SET large " + "x".repeat(2000);
+
+    @TempDir
+    Path folder;
+
+    private MemoryGroup group;
+
+    private Node start(String mode) throws IOException {
+        group = new MemoryGroup(folder, mode);
+        group.primary().run(0, "SET key old");
+        group.heal();
+        return group.primary();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"async", "replica", "raft"})
+    void aPrimaryThatCannotReplicateHoldsWritesBackAndGivesWay(String mode) throws IOException {
+        Node old = start(mode);
+        old.losesLargeMessages = true;
+        old.run(0, LARGE_WRITE);
+        group.until(() -> !old.pauseGate.isOpen());
+        group.until(() -> old.data.term() == 0);
+        assertTrue(old.pauseGate.isOpen());
+
+        assertNotSame(old, group.primary());
+        Reply write = group.primary().run(0, LARGE_WRITE + "y");
+        group.until(write::mayLeave);
+        assertNull(write.error());
+        group.heal();
+    }
+
+    @Test
+    void withoutASuccessorItRefusesWritesUntilItsLinksWork() throws IOException {
+        Node primary = start("async");
+        long term = primary.data.term();
+        CommitMode commits = primary.data.commitMode();
+        Slot slot = primary.databases.get(0).slot(0);
+        group.nodes.get(group.nodes.indexOf(primary) == 0 ? 1 : 0).isCutOff = true;
+        primary.losesLargeMessages = true;
+        primary.run(0, LARGE_WRITE);
+
+        group.until(() -> commits.replicas(slot) == 0);
+        assertFalse(commits.mayWrite(slot));
+        assertFalse(commits.mayFlush(List.of(slot)));
+        assertTrue(primary.pauseGate.isOpen());
+
+        primary.losesLargeMessages = false;
+        group.until(() -> commits.mayWrite(slot) && commits.replicas(slot) == 1);
+        assertEquals(term, primary.data.term());
+    }
+
+    @Test
+    void inModeRaftALocalReadNeverShowsAWriteThatIsRolledBack() throws Exception {
+        Node old = start("raft");
+        old.readsLocally = true;
+        old.isCutOff = true;
+        old.scripts.cache().define(Ascii.bytes("return 1"), false); // its record changes no key
+        assertEquals(0, old.run(0, "GET key").commits(), "it may be stale");
+
+        old.run(0, "SET key lost");
+        Reply atPrimary = old.run(0, "GET key");
+        group.until(() -> old.data.term() == 0);
+        List<Reply> reads = List.of(atPrimary, old.run(0, "GET key"), old.run(0, "DBSIZE"));
+        reads.forEach(read -> assertFalse(read.mayLeave()));
+
+        group.primary().run(0, "SET key new");
+        group.heal();
+        for (Reply read : reads) {
+            assertTrue(read.mayLeave());
+            assertEquals(ReplicatedCommits.UNCONFIRMED_READ, read.error());
+        }
+        assertEquals(0, old.run(0, "GET key").commits());
+    }
+
+    @Test
+    void aLocalReadSucceedsIfALaterTermCommitsTheWrite() throws IOException {
+        Node old = start("raft");
+        old.readsLocally = true;
+        group.nodes.forEach(node -> node.isCutOff = true);
+        old.run(0, "SET key kept");
+        Reply read = old.run(0, "GET key");
+        group.until(() -> old.data.term() == 0);
+        assertFalse(read.mayLeave());
+
+        old.isCutOff = false;
+        group.nodes.get(group.nodes.indexOf(old) == 0 ? 1 : 0).isCutOff = false;
+        group.until(read::mayLeave);
+        assertNull(read.error());
+    }
+}

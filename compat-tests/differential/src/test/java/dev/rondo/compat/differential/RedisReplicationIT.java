@@ -28,8 +28,15 @@ class RedisReplicationIT {
     private static final Reply OK = Reply.status("OK");
     private static final String HOST = "127.0.0.1";
 
-    private final ServerProcess redis =
-            RedisServers.plain("--hz", "500", "--repl-backlog-size", "32mb", "--repl-diskless-sync-delay", "0");
+    private final ServerProcess redis = RedisServers.plain(
+            "--hz",
+            "500",
+            "--repl-backlog-size",
+            "32mb",
+            "--repl-diskless-sync-delay",
+            "0",
+            "--enable-debug-command",
+            "yes");
     private final RandomWrites writes = new RandomWrites(command -> false);
 
     @TempDir
@@ -78,6 +85,28 @@ class RedisReplicationIT {
                 .replacing("-h 10.0.0.1", "-p " + rondo.port())
                 .replacing("OLD-HOST 6379", HOST + " " + redis.port())
                 .replacing("10.0.0.1 6379", HOST + " " + rondo.port());
+    }
+
+    @Test
+    void aSourceThatCantFitLeavesTheOldKeysAndOneLargeKeyFitsAgainAndAgain() {
+        try (ServerProcess rondo = RondoNodes.plainWithHeap("128m")) {
+            String[] follow = {"REPLICAOF", HOST, "" + redis.port()};
+            rondo.ask("SET", "own", "key");
+            redis.ask("EVAL", "for i = 1, 130 do redis.call('SETRANGE', i, 1000000, 'x') end", "0");
+            rondo.ask(follow);
+            awaitInfo(rondo, "the data of the source does not fit into the heap: it needs");
+            assertEquals(Reply.bulk("key"), rondo.ask("GET", "own"));
+
+            redis.ask("FLUSHALL");
+            redis.ask("SETRANGE", "large", "60000000", "x");
+            rondo.ask(follow);
+            awaitInfo(rondo, "master_link_status:up");
+            assertEquals(OK, redis.ask("DEBUG", "CHANGE-REPL-ID"));
+            redis.ask("CLIENT", "KILL", "TYPE", "replica");
+            awaitCaughtUp(redis, rondo);
+            awaitInfo(redis, "sync_full:3");
+            assertEquals(Reply.integer(60_000_001), rondo.ask("STRLEN", "large"));
+        }
     }
 
     @Test

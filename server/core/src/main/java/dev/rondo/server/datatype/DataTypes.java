@@ -7,6 +7,7 @@ import dev.rondo.server.rdb.RdbValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The data types of a node. Finds the codec for an encoded value. Immutable. */
 public final class DataTypes implements RdbValue.Decoder {
@@ -49,6 +50,13 @@ public final class DataTypes implements RdbValue.Decoder {
     @Override
     public boolean hasModuleType(String name) {
         return byModuleName.containsKey(name);
+    }
+
+    /** Reads a type byte, and goes on as {@link ValueCodec#members} does. */
+    public @Nullable MemberDecoder<?> members(RdbReader in) throws RdbFormatException {
+        int rdbType = in.typeOf(in.readByte());
+        ValueCodec<?> codec = byRdbType.get(rdbType);
+        return codec == null ? null : codec.members(rdbType, in);
     }
 
     /** Reads the start of the first piece of a value; see {@link PieceWriter}. */

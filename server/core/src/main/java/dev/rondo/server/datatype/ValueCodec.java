@@ -24,6 +24,11 @@ public interface ValueCodec<V> {
      */
     V read(int type, RdbReader in) throws RdbFormatException;
 
+    /** Reads the 8 bytes or less that precede the count of members. Null if only {@link #read} can read the type. */
+    default @Nullable MemberDecoder<?> members(int type, RdbReader in) throws RdbFormatException {
+        return null;
+    }
+
     /** Returns the type byte that precedes the output of {@link #write}. */
     int typeOf(V value);
 

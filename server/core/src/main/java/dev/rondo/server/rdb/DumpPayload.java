@@ -135,16 +135,14 @@ public final class DumpPayload {
         return reader.readValue(type, types);
     }
 
-    /** As the other methods, for a payload in two parts. The caller checks the checksum. */
-    public static Object parse(RdbReader.Source body, byte[] footer, RdbValue.Decoder types, LongConsumer room)
-            throws RdbFormatException {
+    /** Prepares a reader for a part of the payload with this footer. The caller checks the checksum. */
+    public static RdbReader prepare(RdbReader reader, byte[] footer, LongConsumer room) throws RdbFormatException {
         if (footer.length != FOOTER_BYTES || !RdbReader.supports(versionOf(footer))) {
             throw new RdbFormatException("unknown version");
         }
-        RdbReader reader = new RdbReader(body);
         reader.beforeExpanding(room);
         reader.version(versionOf(footer));
-        return reader.readValue(reader.readByte(), types);
+        return reader;
     }
 
     /** The module type of the value in a payload; null if it has another type, or is damaged. */

@@ -42,7 +42,7 @@ public final class RdbFileReader {
         /** Valkey was still importing these slots, so the file has only a part of their keys. */
         default void importingSlots(int first, int last) {}
 
-        /** A key before its value is decoded. Returns true if it has read the value itself, in place of {@link #key}. */
+        /** A key before its value is decoded. Returns true if it has read the value, in place of {@link #key}. */
         default boolean takes(EncodedKey key) throws RdbFormatException {
             return false;
         }

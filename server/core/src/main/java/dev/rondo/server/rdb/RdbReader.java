@@ -180,7 +180,12 @@ public final class RdbReader {
 
     /** As {@link #readValue}, but also reads empty collections, which old files may contain. */
     Object readAnyValue(int type, RdbValue.Decoder types) throws RdbFormatException {
-        return types.decode(isOfValkey && type > LAST_SHARED_TYPE ? VALKEY + type : type, this);
+        return types.decode(typeOf(type), this);
+    }
+
+    /** The type that a type byte means in this RDB version. */
+    public int typeOf(int typeByte) {
+        return isOfValkey && typeByte > LAST_SHARED_TYPE ? VALKEY + typeByte : typeByte;
     }
 
     /** Reads a string as bytes, whatever its encoding. */

@@ -23,8 +23,8 @@ import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 
 /**
- * The requests that restore one large key: RONDO STAGE for the pieces of its payload, RONDO RESTORE, and the removal of
- * the staging key. They have the slot of the key, and each may be repeated. For one thread.
+ * The requests that restore one large key: RONDO STAGE for the pieces of its payload, RONDO BUILD, RONDO RESTORE, and
+ * the removal of the scratch keys. They have the slot of the key, and each may be repeated. For one thread.
  *
  * <p>Zeros follow the payload until the pieces are as large as the value will be. So every limit of memory, on every
  * node, acts before the value is built.
@@ -34,10 +34,12 @@ public final class StagedRestore {
     public static final int MAX_WHOLE_BYTES = 4 << 20;
 
     private static final int PIECES_PER_REQUEST = 32;
+    private static final int BUILT_PER_REQUEST_BYTES = 512 << 10;
 
     private final int database;
     private final byte[] key;
     private final byte[] staging;
+    private final byte[] partial;
     private final Consumer<SourceCommand> target;
     private final List<byte[]> unsent = new ArrayList<>();
     private ByteBuffer piece = ByteBuffer.allocate(0); // the last one of unsent
@@ -61,6 +63,7 @@ public final class StagedRestore {
         }
         String digest = StringValue.digest(StringBytes.of(key));
         this.staging = Ascii.bytes("{" + tag + "}rondo-" + sender + "-" + digest);
+        this.partial = Ascii.bytes(Ascii.string(staging) + "-partial");
     }
 
     public static boolean isNeededFor(byte[] key, Object value) {
@@ -121,6 +124,17 @@ public final class StagedRestore {
             addPiece();
         }
         send();
+        for (long offset = BUILT_PER_REQUEST_BYTES; offset < length; offset += BUILT_PER_REQUEST_BYTES) {
+            target.accept(SourceCommand.of(
+                    database,
+                    "RONDO",
+                    Ascii.bytes("BUILD"),
+                    staging,
+                    partial,
+                    Ascii.decimal(length),
+                    DumpPayload.footer(version, checksum),
+                    Ascii.decimal(offset)));
+        }
     }
 
     private void addPiece() {
@@ -133,6 +147,9 @@ public final class StagedRestore {
     }
 
     private void send() {
+        if (sentPieces == 0) {
+            target.accept(cleanUp());
+        }
         Stream<byte[]> head = Stream.of(Ascii.bytes("STAGE"), staging, Ascii.decimal(sentPieces));
         target.accept(SourceCommand.of(
                 database, "RONDO", Stream.concat(head, unsent.stream()).toArray(byte[][]::new)));
@@ -151,15 +168,16 @@ public final class StagedRestore {
                 "RONDO",
                 Ascii.bytes("RESTORE"),
                 staging,
+                partial,
                 key,
-                Ascii.decimal(Math.max(0, expireAtMs)),
                 Ascii.decimal(length),
                 DumpPayload.footer(version, checksum),
+                Ascii.decimal(Math.max(0, expireAtMs)),
                 Ascii.bytes(replaces ? "REPLACE" : "NX"));
     }
 
     /** The last request, also after a failure. */
     public SourceCommand cleanUp() {
-        return SourceCommand.of(database, "DEL", staging);
+        return SourceCommand.of(database, "DEL", staging, partial);
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -12,11 +13,13 @@ import dev.rondo.server.RondoServerBuilder;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.StagedRestore;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.hash.HashValue;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -29,9 +32,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,7 +56,11 @@ class LargeKeyTest {
     private static final String DEBUG = "enable-debug-command yes";
     private static final long LATE_MS = 9_000_000_000_000L;
     private static final byte[] KEY = Ascii.bytes("large");
-    private static final byte[] VALUE = noise(new Random(1), StagedRestore.MAX_WHOLE_BYTES + 1);
+    private static final HashValue VALUE = hash();
+    /** Indexes of {@link #requests}. */
+    private static final int WHILE_STAGING = 3;
+
+    private static final int WHILE_BUILDING = requests().size() - 5;
 
     @TempDir
     private Path folder;
@@ -60,6 +69,24 @@ class LargeKeyTest {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
+    }
+
+    private static HashValue hash() {
+        Random random = new Random(1);
+        HashValue hash = new HashValue();
+        for (int i = 0; i < 4300; i++) {
+            hash.put(Ascii.decimal(i), noise(random, 1000), Limits.DEFAULT);
+        }
+        return hash;
+    }
+
+    private static void assertIsValue(@Nullable Object fieldsAndValues) {
+        List<?> reply = (List<?>) requireNonNull(fieldsAndValues);
+        assertEquals(VALUE.size(), reply.size());
+        for (Object each : reply) {
+            Map.Entry<?, ?> field = (Map.Entry<?, ?>) each;
+            assertArrayEquals(VALUE.get((byte[]) field.getKey()), (byte[]) field.getValue());
+        }
     }
 
     private static RondoServer single(String... directives) throws StartException {
@@ -96,7 +123,7 @@ class LargeKeyTest {
     }
 
     private static void assertHasOnlyTheKey(int port) {
-        assertArrayEquals(VALUE, (byte[]) call(port, Ascii.bytes("GET"), KEY));
+        assertIsValue(call(port, Ascii.bytes("HGETALL"), KEY));
         assertEquals("[large]", ask(port, "KEYS *"));
     }
 
@@ -120,9 +147,13 @@ class LargeKeyTest {
 
     /** The last two are the restore and the removal of the staging key. */
     private static List<SourceCommand> requests() {
+        return requests(VALUE);
+    }
+
+    private static List<SourceCommand> requests(Object value) {
         List<SourceCommand> requests = new ArrayList<>();
         StagedRestore staged = new StagedRestore("restore", 0, KEY, requests::add);
-        staged.stage(VALUE);
+        staged.stage(value);
         requests.addAll(List.of(staged.restore(-1, false), staged.cleanUp()));
         return requests;
     }
@@ -195,7 +226,10 @@ class LargeKeyTest {
     @Test
     void piecesAndTheirKeyOutliveRestartsWithAnAof() throws Exception {
         List<SourceCommand> requests = requests();
-        for (List<SourceCommand> part : List.of(requests.subList(0, 3), requests.subList(3, requests.size()))) {
+        for (List<SourceCommand> part : List.of(
+                requests.subList(0, WHILE_STAGING),
+                requests.subList(WHILE_STAGING, WHILE_BUILDING),
+                requests.subList(WHILE_BUILDING, requests.size()))) {
             try (RondoServer server = single("dir " + folder, "appendonly yes")) {
                 await(server.port(), "EXISTS large", "0");
                 send(server.port(), part);
@@ -222,14 +256,14 @@ class LargeKeyTest {
             assertHas("exit 0: 1 keys", importTo(other, file()));
             ask(first.port(), "RENAME large {large}imported");
             List<SourceCommand> requests = requests();
-            send(first.port(), requests.subList(0, 3));
+            send(first.port(), requests.subList(0, WHILE_BUILDING));
             cluster.kill(first);
 
             try (TargetWriter writer = new TargetWriter(at(other), COMMANDS)) {
                 assertEquals(0L, writer.read(SourceCommand.of(0, "EXISTS", KEY)));
-                requests.subList(2, requests.size()).forEach(writer::add);
+                requests.subList(WHILE_BUILDING - 1, requests.size()).forEach(writer::add);
                 for (byte[] key : List.of(KEY, Ascii.bytes("{large}imported"))) {
-                    assertArrayEquals(VALUE, (byte[]) writer.read(SourceCommand.of(0, "GET", key)));
+                    assertIsValue(writer.read(SourceCommand.of(0, "HGETALL", key)));
                 }
             }
         }
@@ -251,12 +285,11 @@ class LargeKeyTest {
     void piecesOfAnAbortedToolExpireOrGiveWayToItsNextRun() throws Exception {
         try (RondoServer server = single(SMALL_REQUESTS)) {
             List<SourceCommand> requests = requests();
-            send(server.port(), requests.subList(0, 3));
-            assertEquals(
-                    90,
-                    (double) (Long) call(
-                            server.port(), Ascii.bytes("TTL"), requests.get(0).argument(2)),
-                    30);
+            send(server.port(), requests.subList(0, WHILE_BUILDING));
+            for (int i = 1; i <= 2; i++) {
+                String scratchKey = Ascii.string(requests.get(0).argument(i));
+                assertEquals(90, Double.parseDouble(ask(server.port(), "TTL " + scratchKey)), 30);
+            }
             assertHas("exit 0: 1 keys", importTo(server.port(), file()));
             assertHas("1 keys or libraries were there already", importTo(server.port(), file()));
             assertHasOnlyTheKey(server.port());
@@ -269,9 +302,9 @@ class LargeKeyTest {
             List<SourceCommand> requests = requests();
             assertHas(
                     "are lost",
-                    assertThrows(JedisDataException.class, () -> send(server.port(), requests.subList(1, 2)))
+                    assertThrows(JedisDataException.class, () -> send(server.port(), requests.subList(2, 3)))
                             .toString());
-            requests.get(1).argument(4)[0]++;
+            requests.get(1).argument(4)[100]++;
             assertHas(
                     "checksum",
                     assertThrows(JedisDataException.class, () -> send(server.port(), requests))
@@ -284,10 +317,23 @@ class LargeKeyTest {
     }
 
     @Test
+    void fieldsMayExpireWhileTheirHashIsBuilt() throws Exception {
+        HashValue hash = hash();
+        VALUE.forEach((field, value) -> hash.expireAt(field, 1));
+        hash.persist(Ascii.decimal(7));
+        try (RondoServer server = single()) {
+            send(server.port(), requests(hash));
+            assertEquals("[7]", ask(server.port(), "HKEYS large"));
+        }
+    }
+
+    @Test
     void anImportThatCantFitChangesNothing() throws Exception {
         try (RondoServer source = single();
                 RondoServer target = single("maxmemory 2mb", "maxmemory-policy allkeys-lru")) {
-            call(source.port(), Ascii.bytes("SET"), KEY, VALUE);
+            call(
+                    source.port(),
+                    SourceCommand.restore(0, KEY, -1, DumpPayload.of(VALUE)).arguments());
             ask(target.port(), "SET large old");
             assertHas("too little memory", importTo(target.port(), file() + " --replace"));
             assertHas("too little memory", importTo(target.port(), "--from 127.0.0.1:" + source.port()));

@@ -1,5 +1,7 @@
 package dev.rondo.server.types.generic;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -9,35 +11,32 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.MemberDecoder;
 import dev.rondo.server.datatype.StringType;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.rdb.Crc64;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
-import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.types.hash.HashValue;
 import dev.rondo.server.types.list.ListValue;
-import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * RESTORE for a value that is too large for one request. Its payload is collected in a list, the staging key, and the
- * last request turns that list into the value. The list is ordinary data with an expiry. So it counts as memory, goes
+ * RESTORE for a value that is too large for one request. Its payload is collected in a list, the staging key, and
+ * later requests turn that list into the value. The list is ordinary data with an expiry. So it counts as memory, goes
  * through failovers and restarts, and does not outlive its sender for long. Each request may be repeated.
  */
 public final class PieceCommands {
     /** How long the pieces wait for the next request. */
     private static final long LIFETIME_MS = 120_000;
 
-    /** Decoders announce up to this multiple of the memory that they take. */
-    private static final int OVERESTIMATE = 2;
-
+    private static final int STAGING = 2;
+    private static final int PARTIAL = 3;
     private static final int FIRST_PIECE = 4;
     private static final byte[] RPUSH = Ascii.bytes("RPUSH");
     private static final byte[] PEXPIREAT = Ascii.bytes("PEXPIREAT");
@@ -45,23 +44,24 @@ public final class PieceCommands {
 
     private PieceCommands() {}
 
-    /** Subcommands of RONDO. The second one is allowed on a full node, because its pieces already have the memory. */
+    /** Subcommands of RONDO. Only the first is refused on a full node, because the pieces hold the memory. */
     public static List<CommandSpec> subcommands() {
         return List.of(
-                restoring("stage", -5).flags(Flag.DENYOOM).runs(PieceCommands::stage),
-                restoring("restore", 8).keys(3, 3, 1, "OW", "update").runs(PieceCommands::restore));
+                restoring("stage", -5, STAGING).flags(Flag.DENYOOM).runs(PieceCommands::stage),
+                restoring("build", 7, PARTIAL).runs(PieceCommands::build),
+                restoring("restore", 9, PARTIAL).keys(4, 4, 1, "OW", "update").runs(PieceCommands::restore));
     }
 
-    private static CommandSpec restoring(String name, int arity) {
+    private static CommandSpec restoring(String name, int arity, int lastKey) {
         return CommandSpec.subcommand("rondo", name, arity)
                 .flags(Flag.WRITE, Flag.NOSCRIPT)
                 .acl(Category.KEYSPACE, Category.DANGEROUS)
-                .keys(2, 2, 1, "RW", "access", "update");
+                .keys(STAGING, lastKey, 1, "RW", "access", "update");
     }
 
     /** RONDO STAGE staging index piece [piece ...]. The index 0 begins anew. */
     private static void stage(Call call) {
-        byte[] staging = call.argument(2);
+        byte[] staging = call.argument(STAGING);
         long index = call.longArgument(3);
         List<byte[]> pieces = Arrays.asList(call.arguments()).subList(FIRST_PIECE, call.count());
         if (index < 0 || pieces.stream().anyMatch(piece -> piece.length != DumpPayload.PIECE_BYTES)) {
@@ -74,25 +74,29 @@ public final class PieceCommands {
             throw new CommandException(LOST);
         }
         if (index == count) {
+            long expireAtMs = call.agreedNowMs() + LIFETIME_MS;
             call.requireRoomToCopy((long) pieces.size() * DumpPayload.PIECE_BYTES);
             if (index == 0) {
                 discard(call, staging);
             }
-            append(call, staging, pieces);
+            keep(call, append(call, staging, pieces), expireAtMs);
         }
         call.reply().ok();
     }
 
-    private static void append(Call call, byte[] staging, List<byte[]> pieces) {
+    private static Entry append(Call call, byte[] staging, List<byte[]> pieces) {
         Entry entry = call.writeOrAdd(staging, ListValue.class, ListValue::new);
         ListValue list = Call.valueOf(entry, ListValue.class);
         list.prepareFor((long) pieces.size() * DumpPayload.PIECE_BYTES, pieces.size(), call.limits());
         pieces.forEach(piece -> list.addLast(piece, call.limits()));
-        call.changed(entry);
-        long expireAtMs = call.agreedNowMs() + LIFETIME_MS;
-        call.expireAt(entry, expireAtMs);
         call.propagate(Stream.concat(Stream.of(RPUSH, staging), pieces.stream()).toArray(byte[][]::new));
-        call.propagate(PEXPIREAT, staging, Ascii.decimal(expireAtMs));
+        return entry;
+    }
+
+    private static void keep(Call call, Entry entry, long expireAtMs) {
+        call.changed(entry);
+        call.expireAt(entry, expireAtMs);
+        call.propagate(PEXPIREAT, entry.name(), Ascii.decimal(expireAtMs));
     }
 
     private static void discard(Call call, byte[] key) {
@@ -102,40 +106,119 @@ public final class PieceCommands {
     }
 
     /**
-     * RONDO RESTORE staging key unix-time-ms length footer REPLACE|NX. The footer stays in the staging key as a receipt,
-     * for a sender that has lost the reply.
+     * RONDO BUILD staging partial length footer offset. Moves the members before the offset into the partial key.
+     * Millions at once would hold up the node for many seconds. For other encodings, only keeps the pieces alive.
      */
-    private static void restore(Call call) {
-        byte[] staging = call.argument(2);
-        byte[] key = call.argument(3);
-        long expireAtMs = call.longArgument(4);
-        long length = call.longArgument(5);
-        byte[] footer = call.argument(6);
-        boolean replaces = Arguments.is(call.argument(7), "replace");
-        if (expireAtMs < 0
-                || length < 1
-                || Arrays.equals(staging, key)
-                || !(replaces || Arguments.is(call.argument(7), "nx"))) {
+    private static void build(Call call) {
+        long offset = call.longArgument(6);
+        if (offset < 1 || Arrays.equals(call.argument(STAGING), call.argument(PARTIAL))) {
             throw CommandException.syntax();
         }
-        Entry staged = call.write(staging);
-        if (staged == null) {
-            throw new CommandException(LOST);
+        long expireAtMs = call.agreedNowMs() + LIFETIME_MS;
+        Entry staged = existing(call, STAGING);
+        List<Entry> changed = decode(call, staged, 4, payload -> {
+            if (payload.members() == null) {
+                return List.of(staged);
+            }
+            Entry partial = readMembers(call, staged, payload, offset);
+            payload.saveProgress();
+            call.propagate(call.arguments());
+            return List.of(staged, partial);
+        });
+        changed.forEach(entry -> keep(call, entry, expireAtMs));
+        call.reply().ok();
+    }
+
+    /** Returns the entry of the partial key. A hash gets a field that keeps it from ending with its expiring ones. */
+    private static Entry readMembers(Call call, Entry staged, StagedPayload payload, long offset)
+            throws RdbFormatException {
+        MemberDecoder<?> members = requireNonNull(payload.members());
+        byte[] name = call.argument(PARTIAL);
+        boolean isFirst = !payload.hasBegun();
+        if (isFirst) {
+            call.remove(call.slotOf(name), name);
         }
+        Entry partial = isFirst ? begin(call, name, members) : existing(call, PARTIAL);
+        Value value = Call.valueOf(partial, members.type());
+        if (isFirst && value instanceof HashValue hash) {
+            hash.put(name, name, call.limits());
+        }
+        ListValue pieces = Call.valueOf(staged, ListValue.class);
+        long bytesBefore = pieces.footprintBytes() + value.footprintBytes();
+        payload.readMembers(value, offset);
+        if (value.isEmpty()) {
+            throw new RdbFormatException("a step without members");
+        }
+        call.requireRoom(Math.max(0, pieces.footprintBytes() + value.footprintBytes() - bytesBefore));
+        return partial;
+    }
+
+    private static <V extends Value> Entry begin(Call call, byte[] name, MemberDecoder<V> members) {
+        return call.writeOrAdd(name, members.type(), members.empty());
+    }
+
+    /**
+     * RONDO RESTORE staging partial key length footer unix-time-ms REPLACE|NX. The footer stays in the staging key as a
+     * receipt, for a sender that has lost the reply.
+     */
+    private static void restore(Call call) {
+        byte[] key = call.argument(4);
+        byte[] footer = call.argument(6);
+        long expireAtMs = call.longArgument(7);
+        boolean replaces = Arguments.is(call.argument(8), "replace");
+        boolean hasThreeKeys = Arrays.stream(call.arguments(), STAGING, 5)
+                        .map(Ascii::string)
+                        .distinct()
+                        .count()
+                == 3;
+        if (expireAtMs < 0 || !hasThreeKeys || !(replaces || Arguments.is(call.argument(8), "nx"))) {
+            throw CommandException.syntax();
+        }
+        Entry staged = existing(call, STAGING);
         if (!isReceipt(staged, footer)) {
             Slot home = call.slotOf(key);
             DataType<?> former = call.typeOf(home, key);
             if (former != null && !replaces) {
                 throw new CommandException("BUSYKEY Target key name already exists.");
             }
-            Object value = consume(call, staged, length, footer);
-            call.set(staging, staged, footer, true);
+            Object value = decode(call, staged, 5, payload -> readRest(call, staged, payload));
+            call.set(call.argument(STAGING), staged, footer, true);
+            call.remove(call.slotOf(call.argument(PARTIAL)), call.argument(PARTIAL));
             call.remove(home, key);
-            Entry entry = call.put(home, key, value, expireAtMs == 0 ? Entry.NO_EXPIRY : expireAtMs);
-            call.event(EventClass.GENERIC, "restore", key);
-            call.overwritten(home, entry, former);
+            if (!(value instanceof Value collection && collection.isEmpty())) { // all fields may have expired
+                Entry entry = call.put(home, key, value, expireAtMs == 0 ? Entry.NO_EXPIRY : expireAtMs);
+                call.event(EventClass.GENERIC, "restore", key);
+                call.overwritten(home, entry, former);
+            }
         }
         call.reply().ok();
+    }
+
+    private static Object readRest(Call call, Entry staged, StagedPayload payload) throws RdbFormatException {
+        Object value;
+        if (payload.members() == null) {
+            long stagedBytes = Footprint.of(staged);
+            value = payload.readValue();
+            call.requireRoom(Math.max(0, Footprint.of(staged.name(), value) - stagedBytes));
+        } else {
+            value = readMembers(call, staged, payload, Long.MAX_VALUE).value();
+            if (value instanceof HashValue hash) {
+                hash.remove(call.argument(PARTIAL));
+            }
+        }
+        payload.finish();
+        if (value instanceof Value collection) {
+            collection.fit(call.limits());
+        }
+        return value;
+    }
+
+    private static Entry existing(Call call, int keyAt) {
+        Entry entry = call.write(call.argument(keyAt));
+        if (entry == null) {
+            throw new CommandException(LOST);
+        }
+        return entry;
     }
 
     private static boolean isReceipt(Entry staged, byte[] footer) {
@@ -144,83 +227,26 @@ public final class PieceCommands {
                 && Arrays.equals(staged.string().toByteArray(), footer);
     }
 
-    /** Decodes the value, and empties the list meanwhile. Deletes the staging key if that fails. */
-    private static Object consume(Call call, Entry staged, long length, byte[] footer) {
-        ListValue list = Call.valueOf(staged, ListValue.class);
-        if (length > list.size() * DumpPayload.PIECE_BYTES) {
-            throw new CommandException(LOST);
-        }
-        boolean isDecoded = false;
+    private interface Decoding<T> {
+        T run(StagedPayload payload) throws RdbFormatException;
+    }
+
+    /** Decoding uses the pieces up. So a failure deletes both keys, and has that as its only effect. */
+    private static <T> T decode(Call call, Entry staged, int lengthAt, Decoding<T> decoding) {
+        ListValue pieces = Call.valueOf(staged, ListValue.class);
+        long length = call.longArgument(lengthAt);
+        boolean isDone = false;
         try {
-            Object value = new Payload(call, list, length).decode(footer);
-            isDecoded = true;
-            return value;
+            T result = decoding.run(new StagedPayload(call, pieces, length, call.argument(lengthAt + 1)));
+            isDone = true;
+            return result;
         } catch (RdbFormatException e) {
             throw new CommandException("ERR Bad data format");
         } finally {
-            if (!isDecoded) {
-                discard(call, staged.name());
+            if (!isDone) {
+                discard(call, call.argument(STAGING));
+                discard(call, call.argument(PARTIAL));
             }
-        }
-    }
-
-    /** Drops each piece when it is read, so that the value is never in memory twice. */
-    private static final class Payload implements RdbReader.Source {
-        private final Call call;
-        private final ListValue pieces;
-        private final long stagedBytes;
-        private ByteBuffer piece = ByteBuffer.allocate(0);
-        private long remaining;
-        private long checksum;
-        private long creditBytes;
-
-        Payload(Call call, ListValue pieces, long length) {
-            this.call = call;
-            this.pieces = pieces;
-            this.remaining = length;
-            this.stagedBytes = pieces.footprintBytes();
-            this.creditBytes = OVERESTIMATE * stagedBytes;
-        }
-
-        Object decode(byte[] footer) throws RdbFormatException {
-            long padding = pieces.size() - 1 - (remaining - 1) / DumpPayload.PIECE_BYTES;
-            pieces.removeLast(padding, call.limits());
-            Object value = DumpPayload.parse(this, footer, call.keyspace().types(), this::expand);
-            if (!Arrays.equals(footer, DumpPayload.footer(DumpPayload.versionOf(footer), checksum))) {
-                throw new CommandException("ERR DUMP payload version or checksum are wrong");
-            }
-            if (value instanceof Value collection) {
-                collection.fit(call.limits());
-            }
-            call.requireRoom(Math.max(0, Footprint.of(new byte[0], value) - stagedBytes));
-            return value;
-        }
-
-        private void expand(long bytes) {
-            long covered = Math.min(bytes, creditBytes);
-            creditBytes -= covered;
-            call.requireWorkingRoom(bytes - covered);
-        }
-
-        @Override
-        public long remaining() {
-            return remaining;
-        }
-
-        @Override
-        public int read(byte[] into, int from, int length) throws IOException {
-            if (!piece.hasRemaining()) {
-                piece = ByteBuffer.wrap(pieces.get(0));
-                pieces.removeFirst(1, call.limits());
-                if (piece.remaining() != DumpPayload.PIECE_BYTES) {
-                    throw new IOException("a piece of another size");
-                }
-            }
-            int count = (int) Math.min(remaining, Math.min(length, piece.remaining()));
-            piece.get(into, from, count);
-            checksum = Crc64.update(checksum, into, from, from + count);
-            remaining -= count;
-            return count;
         }
     }
 }

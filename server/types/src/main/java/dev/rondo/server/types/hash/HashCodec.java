@@ -1,6 +1,7 @@
 package dev.rondo.server.types.hash;
 
 import dev.rondo.server.datatype.ItemReader;
+import dev.rondo.server.datatype.MemberDecoder;
 import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.Limits;
@@ -50,15 +51,15 @@ final class HashCodec implements ValueCodec<HashValue> {
 
     @Override
     public HashValue read(int type, RdbReader in) throws RdbFormatException {
+        MemberDecoder<HashValue> fields = members(type, in);
+        if (fields != null) {
+            return readFields(fields, in);
+        }
         return switch (type) {
-            case PAIRS -> readPairs(in);
             case ZIPMAP -> fromElements(Ziplist.readZipmap(in.readStringBytes()));
             case ZIPLIST -> fromElements(Ziplist.read(in.readStringBytes()));
             case LISTPACK -> fromListpack(in.readDistinct(2));
-            case EARLY_PAIRS_WITH_TIMES -> readPairsWithTimes(1, in); // so that the differences are the times
             case EARLY_LISTPACK_WITH_TIMES -> readTriples(in);
-            case PAIRS_WITH_TIMES -> readPairsWithTimes(in.readLittleEndian(Long.BYTES), in);
-            case PAIRS_OF_VALKEY -> readPairsOfValkey(in);
             default -> {
                 in.readLittleEndian(Long.BYTES); // the earliest expiry time
                 yield readTriples(in);
@@ -66,20 +67,28 @@ final class HashCodec implements ValueCodec<HashValue> {
         };
     }
 
-    private static HashValue readPairs(RdbReader in) throws RdbFormatException {
-        int count = in.readCount();
-        HashValue hash = expecting(count);
-        for (int left = count; left > 0; left--) {
-            if (!hash.put(in.readStringBytes(), in.readStringBytes(), Limits.DEFAULT)) {
-                throw repeated();
-            }
-        }
-        return hash;
+    @Override
+    public @Nullable MemberDecoder<HashValue> members(int type, RdbReader in) throws RdbFormatException {
+        return switch (type) {
+            case PAIRS -> decoder((hash, pair) -> put(hash, pair.readStringBytes(), pair.readStringBytes(), 0));
+            case EARLY_PAIRS_WITH_TIMES -> pairsWithTimes(1); // so that the differences are the times
+            case PAIRS_WITH_TIMES -> pairsWithTimes(in.readLittleEndian(Long.BYTES));
+            case PAIRS_OF_VALKEY -> decoder(HashCodec::readPairOfValkey);
+            default -> null;
+        };
     }
 
-    private static HashValue expecting(int fields) {
+    private static MemberDecoder<HashValue> decoder(MemberDecoder.Step<HashValue> step) {
+        return new MemberDecoder<>(HashValue.class, HashValue::new, step);
+    }
+
+    private static HashValue readFields(MemberDecoder<HashValue> fields, RdbReader in) throws RdbFormatException {
+        int count = in.readCount();
         HashValue hash = new HashValue();
-        hash.expect(fields, Limits.DEFAULT);
+        hash.expect(count, Limits.DEFAULT);
+        for (int left = count; left > 0; left--) {
+            fields.readInto(hash, in);
+        }
         return hash;
     }
 
@@ -103,28 +112,20 @@ final class HashCodec implements ValueCodec<HashValue> {
         return new HashValue(pack);
     }
 
-    private static HashValue readPairsWithTimes(long earliestMs, RdbReader in) throws RdbFormatException {
-        int count = in.readCount();
-        HashValue hash = expecting(count);
-        for (int left = count; left > 0; left--) {
+    private static MemberDecoder<HashValue> pairsWithTimes(long earliestMs) {
+        return decoder((hash, in) -> {
             long time = in.readLength();
             byte[] field = in.readStringBytes();
             put(hash, field, in.readStringBytes(), time == 0 ? 0 : earliestMs + time - 1);
-        }
-        return hash;
+        });
     }
 
-    /** Reads fields, each followed by its value and its expiry time. */
-    private static HashValue readPairsOfValkey(RdbReader in) throws RdbFormatException {
-        int count = in.readCount();
-        HashValue hash = expecting(count);
-        for (int left = count; left > 0; left--) {
-            byte[] field = in.readStringBytes();
-            byte[] value = in.readStringBytes();
-            long atMs = in.readLittleEndian(Long.BYTES);
-            put(hash, field, value, atMs == NEVER ? 0 : Math.min(atMs, HashValue.MAX_EXPIRY_MS));
-        }
-        return hash;
+    /** Reads a field, its value and its expiry time. */
+    private static void readPairOfValkey(HashValue hash, RdbReader in) throws RdbFormatException {
+        byte[] field = in.readStringBytes();
+        byte[] value = in.readStringBytes();
+        long atMs = in.readLittleEndian(Long.BYTES);
+        put(hash, field, value, atMs == NEVER ? 0 : Math.min(atMs, HashValue.MAX_EXPIRY_MS));
     }
 
     /** Reads a listpack in which fields, values and expiry times alternate. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.types.set;
 
 import dev.rondo.server.datatype.ItemReader;
+import dev.rondo.server.datatype.MemberDecoder;
 import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.IntSet;
@@ -35,6 +36,19 @@ final class SetCodec implements ValueCodec<SetValue> {
         };
     }
 
+    @Override
+    public @Nullable MemberDecoder<SetValue> members(int type, RdbReader header) {
+        return type == MEMBERS
+                ? new MemberDecoder<>(SetValue.class, SetValue::new, (set, in) -> add(set, in.readStringBytes()))
+                : null;
+    }
+
+    private static void add(SetValue set, byte[] member) throws RdbFormatException {
+        if (!set.add(member, Limits.DEFAULT)) {
+            throw repeated();
+        }
+    }
+
     private static SetValue readMembers(RdbReader in) throws RdbFormatException {
         int count = in.readCount();
         if (count == 0) {
@@ -51,9 +65,7 @@ final class SetCodec implements ValueCodec<SetValue> {
         }
         SetValue set = SetValue.expecting(firstMembers[0], count, Limits.DEFAULT);
         for (int i = 0; i < count; i++) {
-            if (!set.add(i < firstMembers.length ? firstMembers[i] : in.readStringBytes(), Limits.DEFAULT)) {
-                throw repeated();
-            }
+            add(set, i < firstMembers.length ? firstMembers[i] : in.readStringBytes());
         }
         return set;
     }

@@ -1,6 +1,7 @@
 package dev.rondo.server.types.zset;
 
 import dev.rondo.server.datatype.ItemReader;
+import dev.rondo.server.datatype.MemberDecoder;
 import dev.rondo.server.datatype.MemberItems;
 import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.Limits;
@@ -11,6 +12,7 @@ import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.rdb.Ziplist;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The encodings of a sorted set: members with scores as text or binary, or one string that is a listpack or ziplist.
@@ -37,6 +39,16 @@ final class SortedSetCodec implements ValueCodec<SortedSetValue> {
             case LISTPACK -> fromListpack(in.readDistinct(2));
             default -> readMembers(in, type == BINARY_SCORES);
         };
+    }
+
+    @Override
+    public @Nullable MemberDecoder<SortedSetValue> members(int type, RdbReader header) {
+        return type == BINARY_SCORES
+                ? new MemberDecoder<>(
+                        SortedSetValue.class,
+                        SortedSetValue::indexed,
+                        (set, in) -> put(set, in.readStringBytes(), in.readDouble()))
+                : null;
     }
 
     private static SortedSetValue readMembers(RdbReader in, boolean binary) throws RdbFormatException {

@@ -29,7 +29,7 @@ class KeyPermissionsTest {
 
     @BeforeAll
     static void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         admin = node.connect();
         admin.call("ACL", "SETUSER", "user", "on", "nopass", "+@all", "%R~ro:*", "%W~wo:*", "~rw:*");
         user = node.connect();

@@ -41,7 +41,7 @@ class WaitingForScriptsTest {
             end
             return 1""";
 
-    private final PlainNode node = new PlainNode("busy-reply-threshold", "60000");
+    private final PlainNode node = PlainNode.shadowed("busy-reply-threshold", "60000");
     private final WireClient admin = node.connect();
     private final WireClient subscriber = node.connect();
 

@@ -1,5 +1,8 @@
 package dev.rondo.compat.differential;
 
+import dev.rondo.server.config.Config;
+import dev.rondo.server.bootstrap.TestHooks;
+import java.util.ArrayList;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoGroup;
 import dev.rondo.compat.testkit.RondoNodes;
@@ -100,6 +103,7 @@ public final class DifferentialRun implements Callable<Integer> {
         try (ReplayTester tester = new ReplayTester(choose(ReplayTester.allFamilies()))) {
             long beginNs = System.nanoTime();
             DifferentialTester.Result result = tester.run(seed, commands, maxDifferences);
+            System.out.println("write commands that have never succeeded: " + tester.unreachedWrites());
             return report(result, (System.nanoTime() - beginNs) / 1e9);
         }
     }
@@ -112,7 +116,7 @@ public final class DifferentialRun implements Callable<Integer> {
         return chosen;
     }
 
-    private DifferentialTester.Result compare(List<CommandFamily> chosen, Differences meant) {
+    private DifferentialTester.Result compare(List<CommandFamily> chosen, Differences meant) throws ConfigException, StartException {
         if (disk) {
             return new DiskTester(meant, chosen).run(seed, commands, maxDifferences);
         }
@@ -131,10 +135,21 @@ public final class DifferentialRun implements Callable<Integer> {
         }
     }
 
-    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen, Differences meant) {
-        try (OptionalServer model = reference.plain();
-                OptionalServer candidate = new OptionalServer(candidatePort, RondoNodes::plainAsUsersDo)) {
-            EpisodeRunner runner = new EpisodeRunner(model.port(), candidate.port(), meant);
+    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen, Differences meant) throws ConfigException, StartException {
+        if (candidatePort != 0) {
+            return comparePlain(chosen, meant, candidatePort);
+        }
+        try (ShadowedServer candidate = new ShadowedServer(new Config(), TestHooks.NONE)) {
+            DifferentialTester.Result result = comparePlain(chosen, meant, candidate.port());
+            List<String> differences = new ArrayList<>(result.differences());
+            candidate.takeDifference().ifPresent(text -> differences.add("in a replay: " + text));
+            return new DifferentialTester.Result(result.commands(), differences, result.explained());
+        }
+    }
+
+    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen, Differences meant, int port) {
+        try (OptionalServer model = reference.plain()) {
+            EpisodeRunner runner = new EpisodeRunner(model.port(), port, meant);
             return new DifferentialTester(
                             events ? runner.comparingEvents() : runner, new EpisodeGenerator(chosen, KeyNames.ANY_SLOT))
                     .run(seed, commands, maxDifferences);

@@ -25,23 +25,28 @@ public final class KeyNames {
             "",
             "10");
 
-    public static final KeyNames ANY_SLOT = new KeyNames("", "");
-    public static final KeyNames ONE_HASH_TAG = new KeyNames("{tag}", "");
+    public static final KeyNames ANY_SLOT = new KeyNames("", "", NAMES);
+    public static final KeyNames ONE_HASH_TAG = new KeyNames("{tag}", "", NAMES);
+
+    /** With so few keys, a command mostly finds what the commands before it have built. */
+    static final KeyNames THREE = new KeyNames("", "", NAMES.subList(0, 3));
 
     private final String usualPrefix;
     private final String otherPrefix;
+    private final List<String> names;
 
-    private KeyNames(String usualPrefix, String otherPrefix) {
+    private KeyNames(String usualPrefix, String otherPrefix, List<String> names) {
+        this.names = names;
         this.usualPrefix = usualPrefix;
         this.otherPrefix = otherPrefix;
     }
 
     /** Nearly all names have the hash tag {@code usual}, and the rest have {@code other}. */
     static KeyNames tagged(String usual, String other) {
-        return new KeyNames('{' + usual + '}', '{' + other + '}');
+        return new KeyNames('{' + usual + '}', '{' + other + '}', NAMES);
     }
 
     String pick(Draw draw) {
-        return (draw.percent(USUAL_PERCENT) ? usualPrefix : otherPrefix) + draw.pick(NAMES);
+        return (draw.percent(USUAL_PERCENT) ? usualPrefix : otherPrefix) + draw.pick(names);
     }
 }

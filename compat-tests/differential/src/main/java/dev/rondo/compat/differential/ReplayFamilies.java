@@ -1,5 +1,7 @@
 package dev.rondo.compat.differential;
 
+import static dev.rondo.compat.differential.Args.optionsInAnyOrder;
+import static dev.rondo.compat.differential.Args.anyOf;
 import static dev.rondo.compat.differential.Args.drawn;
 import static dev.rondo.compat.differential.Args.integer;
 import static dev.rondo.compat.differential.Args.key;
@@ -19,7 +21,7 @@ final class ReplayFamilies {
     /** The user of an episode's clients. Its rights change. */
     static final String USER = "replayer";
 
-    /** Settings that must not influence a replay, with some values. The first value is the default. */
+    /** Settings that must not influence a replay, with some values. */
     static final Map<String, List<String>> SETTINGS = new TreeMap<>(Map.ofEntries(
             Map.entry("hash-max-listpack-entries", List.of("512", "0", "2")),
             Map.entry("set-max-intset-entries", List.of("512", "0", "2")),
@@ -27,6 +29,7 @@ final class ReplayFamilies {
             Map.entry("zset-max-listpack-entries", List.of("128", "0", "2")),
             Map.entry("list-max-listpack-size", List.of("-2", "1", "3")),
             Map.entry("stream-node-max-entries", List.of("100", "1", "3")),
+            Map.entry("stream-node-max-bytes", List.of("4096", "0", "60")),
             Map.entry("stream-idmp-duration", List.of("100", "1")),
             Map.entry("stream-idmp-maxsize", List.of("100", "1")),
             Map.entry("hll-sparse-max-bytes", List.of("3000", "0", "30")),
@@ -40,6 +43,9 @@ final class ReplayFamilies {
 
     private static final String FAILS_HALF_WAY = "redis.call('RPUSH', KEYS[1], 'a') redis.pcall('SELECT', ARGV[1])"
             + " redis.call('PEXPIRE', KEYS[2], 1) redis.call('SADD', KEYS[2], 'b') error('half way')";
+
+    private static final String DUMP_AND_RESTORE =
+            "return redis.call(ARGV[1], KEYS[2], ARGV[2], redis.call('DUMP', KEYS[1]), 'REPLACE')";
 
     private ReplayFamilies() {}
 
@@ -60,8 +66,52 @@ final class ReplayFamilies {
                 .command(2, "HSETEX", key(), option("PX", soon), word("FIELDS"), manyFields)
                 .command(3, "RENAME", key(), key())
                 .command(2, "COPY", key(), key(), word("REPLACE"))
+                .command(4, "EVAL", drawn(draw -> DUMP_AND_RESTORE), word("2"), key(), key(), oneWordOf("RESTORE", "RESTORE-ASKING"), oneWordOf("0", "0", "9"))
                 .command(2, "MOVE", key(), oneWordOf("0", "1"))
                 .command(4, "DEL", repeated(1, 3, key()));
+    }
+
+    /** Streams with few ids, groups and consumers, so that most commands succeed. Idle times are milliseconds. */
+    static CommandFamily consumerGroups() {
+        Arg group = drawn(draw -> draw.oneOf("g", "g", "g", "h"));
+        Arg name = drawn(draw -> draw.oneOf("c", "d", "e"));
+        Arg few = drawn(draw -> Integer.toString(draw.between(0, 6)));
+        Arg id = drawn(draw -> "1-" + draw.between(0, 12));
+        Arg start = anyOf(id, word("0"), word("$"));
+        Arg read = optionally(40, option("ENTRIESREAD", few));
+        Arg references = optionally(50, oneWordOf("KEEPREF", "DELREF", "ACKED"));
+        Arg ids = option("IDS", drawn(draw -> "2"), id, id);
+        Arg trim = anyOf(
+                option("MAXLEN", oneWordOf("=", "~"), few),
+                option("MINID", oneWordOf("=", "~"), id),
+                option("MAXLEN", word("~"), few, option("LIMIT", few)));
+        Arg producer = anyOf(option("IDMP", name, few), option("IDMPAUTO", name));
+        Arg readOptions = optionsInAnyOrder(option("COUNT", few), option("CLAIM", few), word("NOACK"));
+        Arg retries = option("RETRYCOUNT", few);
+        Arg claimOptions = optionsInAnyOrder(
+                option("IDLE", few), option("TIME", few), retries, option("LASTID", id), word("FORCE"), word("JUSTID"));
+        return CommandFamily.named("groups")
+                .command(30, "XADD", key(), references, optionally(15, trim), word("1-*"), name, value())
+                .command(2, "XADD", key(), producer, optionally(15, trim), word("*"), name, few)
+                .command(10, "XGROUP CREATE", key(), group, start, word("MKSTREAM"), read)
+                .command(4, "XGROUP SETID", key(), group, start, read)
+                .command(3, "XGROUP", oneWordOf("CREATECONSUMER", "DELCONSUMER"), key(), group, name)
+                .command(1, "XGROUP DESTROY", key(), group)
+                .command(20, "XREADGROUP GROUP", group, name, readOptions, word("STREAMS"), key(), oneWordOf(">", ">", "0"))
+                .command(3, "XREADGROUP GROUP", group, name, readOptions, word("STREAMS"), key(), key(), word(">"), word(">"))
+                .command(10, "XCLAIM", key(), group, name, few, repeated(1, 4, id), claimOptions)
+                .command(6, "XAUTOCLAIM", key(), group, name, few, start, optionsInAnyOrder(option("COUNT", few), word("JUSTID")))
+                .command(6, "XNACK", key(), group, oneWordOf("SILENT", "FAIL", "FATAL"), ids, optionsInAnyOrder(retries, word("FORCE")))
+                .command(3, "XACK", key(), group, id)
+                .command(3, "XACKDEL", key(), group, references, ids)
+                .command(3, "XDELEX", key(), references, ids)
+                .command(3, "XDEL", key(), id)
+                .command(4, "XTRIM", key(), trim, references)
+                .command(4, "XSETID", key(), id, optionsInAnyOrder(option("ENTRIESADDED", integer()), option("MAXDELETEDID", id)))
+                .command(3, "XIDMPRECORD", key(), name, few, id)
+                .command(2, "XCFGSET", key(), oneWordOf("IDMP-DURATION", "IDMP-MAXSIZE"), few)
+                .command(2, "XINFO STREAM", key(), word("FULL"))
+                .command(2, "DEL", key());
     }
 
     /** Changes of rights and settings, counters at their limits, and scripts that fail after their first writes. */

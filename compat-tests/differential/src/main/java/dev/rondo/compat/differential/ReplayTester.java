@@ -1,5 +1,8 @@
 package dev.rondo.compat.differential;
 
+import java.util.stream.IntStream;
+import java.util.Collections;
+import java.util.regex.Pattern;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
@@ -27,24 +30,35 @@ final class ReplayTester implements AutoCloseable {
     private static final int EPISODE_LENGTH = 1000;
     private static final int MAX_PIPELINE = 8;
     private static final int MAX_SHOWN_CHARS = 200;
+    private static final int EXTREME_PERCENT = 6;
+    private static final List<String> EXTREMES = List.of("0", "-1", "281474976710655", "9007199254740993", "9223372036854775806", "9223372036854775807", "-9223372036854775808", "18446744073709551614", "18446744073709551615", "1.7e308", "-1.7e308", "5e-324");
+    private static final Pattern NUMBER = Pattern.compile("-?[0-9.]+");
+    private static final Pattern COMMAND_STATS = Pattern.compile("cmdstat_(.+):calls=(\\d+),.*failed_calls=(\\d+)");
 
-    private final ShadowKeyspace shadow = new ShadowKeyspace();
-    private final Path folder = RondoNodes.newFolder();
-    private final NodeLifecycle server;
+    private final ShadowedServer server;
     private final List<CommandFamily> families;
 
     ReplayTester(List<CommandFamily> families) throws ConfigException, StartException {
         this.families = families;
         AtomicLong nowMs = new AtomicLong(System.currentTimeMillis());
-        Config config = new Config()
-                .set("cluster-enabled", "no")
-                .set("bind", "127.0.0.1")
-                .set("port", Integer.toString(RondoNodes.freePort()))
-                .set("dir", folder.toString())
-                .set("databases", "3") // each flush locks all slots of all databases
-                .set("save", "");
-        this.server = NodeLifecycle.start(
-                config, TestHooks.NONE.withClock(nowMs::incrementAndGet).withObserver(shadow::follow));
+        Config config = new Config().set("databases", "3"); // each flush locks all slots of all databases
+        this.server = new ShadowedServer(config, TestHooks.NONE.withClock(nowMs::incrementAndGet));
+    }
+
+    /** The write commands of the server that have not succeeded yet. */
+    List<String> unreachedWrites() {
+        try (Side side = Side.asItIs(server.port())) {
+            if (Boolean.getBoolean("stats")) System.out.println(side.inspect("INFO", "commandstats", "stats", "errorstats").asText());
+            List<String> reached = COMMAND_STATS.matcher(side.inspect("INFO", "commandstats").asText())
+                    .results()
+                    .filter(stats -> !stats.group(2).equals(stats.group(3)))
+                    .map(stats -> stats.group(1))
+                    .toList();
+            return side.inspect("COMMAND", "LIST", "FILTERBY", "ACLCAT", "write").asTexts().stream()
+                    .filter(name -> !reached.contains(name))
+                    .sorted()
+                    .toList();
+        }
     }
 
     /** The families of all types, whichever other server knows them. */
@@ -52,6 +66,7 @@ final class ReplayTester implements AutoCloseable {
         List<CommandFamily> all = new ArrayList<>(Families.of(Model.REDIS));
         all.add(Redis8AndValkeyFamilies.ofValkey());
         all.add(Families.databases());
+        all.add(ReplayFamilies.consumerGroups());
         all.addAll(ModuleFamilies.all());
         all.removeIf(family -> List.of("acl", "connection").contains(family.name())); // they would end the login
         return all;
@@ -74,20 +89,13 @@ final class ReplayTester implements AutoCloseable {
     private Optional<String> play(SplittableRandom random) {
         CommandFamily main = families.get(random.nextInt(families.size()));
         CommandFamily second = families.get(random.nextInt(families.size()));
-        EpisodeGenerator generator = new EpisodeGenerator(
-                List.of(
-                        main,
-                        main,
-                        main,
-                        main,
-                        main,
-                        second,
-                        ReplayFamilies.lifetimes(),
-                        ReplayFamilies.disturbances()),
-                KeyNames.ANY_SLOT);
-        try (Side side = begin()) {
+        List<CommandFamily> mix = new ArrayList<>(Collections.nCopies(random.nextBoolean() ? 5 : 50, main));
+        mix.addAll(List.of(second, ReplayFamilies.lifetimes(), ReplayFamilies.disturbances()));
+        EpisodeGenerator generator = new EpisodeGenerator(mix, random.nextInt(4) == 0 ? KeyNames.ANY_SLOT : KeyNames.THREE);
+        try (Side side = begin(random)) {
             for (int played = 0; played < EPISODE_LENGTH; ) {
                 List<Step> steps = Stream.generate(() -> generator.step(random))
+                        .map(step -> random.nextInt(100) < EXTREME_PERCENT ? withExtremeNumber(step, random) : step)
                         .limit(random.nextInt(MAX_PIPELINE) + 1)
                         .toList();
                 Optional<String> difference =
@@ -101,14 +109,28 @@ final class ReplayTester implements AutoCloseable {
         }
     }
 
-    private Side begin() {
+    /** Replaces a number, whatever its meaning. But a timeout must stay short. */
+    private static Step withExtremeNumber(Step step, SplittableRandom random) {
+        Command command = step.command();
+        List<String> args = new ArrayList<>(command.args());
+        int[] numbers = IntStream.range(0, args.size())
+                .filter(i -> NUMBER.matcher(args.get(i)).matches())
+                .toArray();
+        if (numbers.length == 0 || command.name().matches("B[LRZ].*|WAIT.*|.*RAND.*") || command.has("BLOCK")) {
+            return step;
+        }
+        args.set(numbers[random.nextInt(numbers.length)], EXTREMES.get(random.nextInt(EXTREMES.size())));
+        return new Step(step.connection(), new Command(args, command.rule()));
+    }
+
+    private Side begin(SplittableRandom random) {
         Side side = Side.emptied(server.port(), false);
-        ReplayFamilies.SETTINGS.forEach((name, values) -> succeed(side, "CONFIG", "SET", name, values.get(0)));
+        ReplayFamilies.SETTINGS.forEach((name, values) -> succeed(side, "CONFIG", "SET", name, name.equals("maxmemory") ? "0" : values.get(random.nextInt(values.size()))));
         succeed(side, "ACL", "SETUSER", ReplayFamilies.USER, "on", "nopass", "allkeys", "allchannels", "+@all");
         for (int i = 0; i < Step.CONNECTIONS; i++) {
             side.client(i).command("AUTH", ReplayFamilies.USER, "any");
         }
-        shadow.takeDifference(); // of keys that were wrong before the flush
+        server.takeDifference(); // of keys that were wrong before the flush
         return side;
     }
 
@@ -126,7 +148,7 @@ final class ReplayTester implements AutoCloseable {
                 .filter(ReplayTester::hasFault)
                 .findFirst()
                 .map(Reply::toString)
-                .or(() -> shadow.takeDifference().map(Throwable::getMessage));
+                .or(server::takeDifference);
     }
 
     private static boolean hasFault(Reply reply) {
@@ -146,6 +168,5 @@ final class ReplayTester implements AutoCloseable {
     @Override
     public void close() {
         server.close();
-        ServerProcess.removeFolder(folder);
     }
 }

@@ -34,8 +34,10 @@ import dev.rondo.server.resp.ReplyReader;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -47,7 +49,7 @@ import org.junit.jupiter.api.function.Executable;
  * Runs the commands of some types without a server. After each write it checks what the seam asks of every type:
  *
  * <ul>
- *   <li>The effects give a replica the same value.
+ *   <li>The effects give a replica the same keys, also if it has loaded their values from a file.
  *   <li>The value passes through DUMP unchanged.
  *   <li>A snapshot and a full sync that began before the write still get the old value.
  * </ul>
@@ -112,6 +114,7 @@ public final class CommandTester {
         List<Executable> checks = new ArrayList<>();
         if (isChecked) {
             spec.keysOrNone(arguments).forEach(key -> checks.add(checkAfterChange(key)));
+            checks.add(() -> assertEquals(primary.digests(), replica.digests(), "all keys of the replica"));
         }
         ReplyWriter reply = primary.run(arguments);
         for (byte[][] effect : effects) {
@@ -153,7 +156,11 @@ public final class CommandTester {
             long digest = Digest.of(value);
             assertEquals(digest, Digest.of(replica.value(key)), "the replica");
             if (value != null) {
-                assertEquals(digest, Digest.of(DumpPayload.parse(DumpPayload.of(value), types)), "DUMP and RESTORE");
+                Object loaded = DumpPayload.parse(DumpPayload.of(value), types);
+                assertEquals(digest, Digest.of(loaded), "DUMP and RESTORE");
+                if (digest % 2 == 0) {
+                    replica.locked(call -> call.set(key, loaded));
+                }
             }
         };
     }
@@ -244,6 +251,14 @@ public final class CommandTester {
 
         Object value(byte[] key) {
             return locked(on -> on.peek(key) == null ? null : on.peek(key).value());
+        }
+
+        Map<String, Long> digests() {
+            Map<String, Long> all = new TreeMap<>();
+            return locked(on -> {
+                on.keyspace().slot(0).forEach(entry -> all.put(Ascii.string(entry.key()), Digest.of(entry.value())));
+                return all;
+            });
         }
 
         ReplyWriter run(byte[][] arguments) {

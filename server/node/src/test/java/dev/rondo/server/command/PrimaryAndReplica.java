@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.Commands;
+import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.Value;
@@ -52,12 +53,14 @@ public final class PrimaryAndReplica {
     private final CommandRunner onPrimary = new CommandRunner(table, primary, this::propagate);
     private final CommandRunner onReplica = new CommandRunner(table, replica, this::propagate);
     final Call call = onPrimary.call;
+    private boolean replaysAtOnce;
     /** The primary's clock. */
     public long nowMs = NOW_MS;
 
     /** Commands run on the keys of one slot, which this thread has locked all the time. */
     public PrimaryAndReplica() {
         this(PrimaryAndReplica::late);
+        replaysAtOnce = true;
     }
 
     /** As the other constructor, with another way from the primary to the replica. */
@@ -94,8 +97,15 @@ public final class PrimaryAndReplica {
         };
     }
 
+    /** Runs a command, and then compares all keys with those of the replica. */
     public String run(String... words) {
-        return onPrimary.run(nowMs, words);
+        String reply = onPrimary.run(nowMs, words);
+        if (replaysAtOnce) {
+            byte[] tag = Ascii.bytes("{t}");
+            ShadowKeyspace.requireEqual(
+                    primary.get(0).slotOf(tag), replica.get(0).slotOf(tag));
+        }
+        return reply;
     }
 
     /** Runs a command as the replica does for clients that sent READONLY. */

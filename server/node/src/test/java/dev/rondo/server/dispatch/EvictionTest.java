@@ -25,7 +25,7 @@ class EvictionTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
         configure("lfu-decay-time", 0); // otherwise counters fall when a minute begins
     }

@@ -25,7 +25,7 @@ class ConfigCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
     }
 

@@ -27,7 +27,7 @@ class IntrospectionCommandsTest {
 
     @BeforeAll
     static void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         resp2 = node.connect();
         resp3 = node.connect();
         resp3.call("HELLO", "3");

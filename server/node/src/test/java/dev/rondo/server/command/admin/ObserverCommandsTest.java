@@ -21,7 +21,7 @@ class ObserverCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         client = node.connect();
     }
 

@@ -22,7 +22,7 @@ class ServerCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode("enable-debug-command", "local");
+        node = PlainNode.shadowed("enable-debug-command", "local");
         client = node.connect();
     }
 

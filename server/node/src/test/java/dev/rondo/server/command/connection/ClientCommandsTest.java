@@ -35,7 +35,7 @@ class ClientCommandsTest {
 
     @BeforeAll
     static void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
     }
 
     @AfterAll

@@ -24,7 +24,7 @@ class ConnectionCommandsTest {
 
     @BeforeAll
     static void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
     }
 
     @AfterAll

@@ -26,7 +26,7 @@ class PubSubCommandsTest {
 
     @BeforeEach
     void start() {
-        node = new PlainNode();
+        node = PlainNode.shadowed();
         publisher = node.connect();
         listener = node.connect();
     }

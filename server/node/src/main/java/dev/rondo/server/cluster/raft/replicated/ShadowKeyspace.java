@@ -1,5 +1,8 @@
 package dev.rondo.server.cluster.raft.replicated;
 
+import dev.rondo.server.keyspace.Keyspace;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.BitSet;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.command.CommandSpec;
@@ -27,25 +30,55 @@ import org.jspecify.annotations.Nullable;
  * Checks that every write of a single server replays. For tests and the fuzzer: each change takes time in proportion to
  * the size of its keys. Thread-safe.
  *
- * <p>The shadow gets each change as a record, as the replica of a replicated server does. It has none of the server's
- * settings. After each record, the keys of its effects must be equal on both sides, with their expiries and metadata.
- * They must also pass through the RDB format unchanged. The server must begin without keys.
+ * <ul>
+ *   <li>The shadow gets each change as a record, as the replica of a replicated server does. It has none of the
+ *       server's settings, and its clock is often an hour ahead, as when an AOF is loaded.
+ *   <li>After each record, the keys of its effects must be equal on both sides, with their expiries and metadata.
+ *   <li>Their values must pass through the RDB format unchanged. Sometimes the shadow goes on with the loaded value, as
+ *       a replica does after a checkpoint.
+ *   <li>All other keys are compared too, as often as their size allows. This finds changes without an effect.
+ * </ul>
+ *
+ * <p>The server must begin without keys.
  */
 public final class ShadowKeyspace {
     private static final int MAX_SHOWN_CHARS = 1000;
+    private static final long REPLAY_DELAY_MS = 3_600_000;
+    private static final int ONE_RELOAD_IN = 8;
 
+    /** On average, a record causes the comparison of so many bytes of other keys. */
+    private static final int SWEPT_BYTES_PER_RECORD = 512;
+
+    private volatile @Nullable Replica replica;
     private @Nullable AssertionError firstDifference; // guarded by this
 
     /** Returns the observer of a server's changes. */
     public CommitPath follow(Databases server, Supplier<CommandTable> commands) {
-        return new Replica(server, commands);
+        Replica follower = new Replica(server, commands);
+        replica = follower;
+        return follower;
     }
 
-    /** Returns the first difference since the last call. The keys of the shadow stay wrong until they are removed. */
-    public synchronized Optional<AssertionError> takeDifference() {
-        Optional<AssertionError> taken = Optional.ofNullable(firstDifference);
-        firstDifference = null;
-        return taken;
+    /**
+     * Compares all keys that no request is using, and returns the first difference since the last call. The keys of the
+     * shadow stay wrong until they are removed.
+     */
+    public Optional<AssertionError> takeDifference() {
+        Replica follower = replica;
+        if (follower != null) {
+            follower.sweep();
+        }
+        synchronized (this) {
+            Optional<AssertionError> taken = Optional.ofNullable(firstDifference);
+            firstDifference = null;
+            return taken;
+        }
+    }
+
+    private synchronized void note(Throwable difference, String circumstance) {
+        if (firstDifference == null) {
+            firstDifference = new AssertionError(difference.getMessage() + "; " + circumstance, difference);
+        }
     }
 
     private final class Replica implements CommitPath {
@@ -54,6 +87,7 @@ public final class ShadowKeyspace {
         private final Supplier<CommandTable> commands;
         private final RecordWriter writer = new RecordWriter();
         private final UnitApplier applier;
+        private final AtomicLong sweepCreditBytes = new AtomicLong();
 
         Replica(Databases server, Supplier<CommandTable> commands) {
             this.server = server;
@@ -69,7 +103,8 @@ public final class ShadowKeyspace {
             synchronized (ShadowKeyspace.this) {
                 try {
                     check(!effects.isIncomplete(), "a fault has aborted a command");
-                    LogRecord.Unit unit = (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, nowMs));
+                    long replayedAtMs = nowMs % 2 == 0 ? nowMs + REPLAY_DELAY_MS : nowMs;
+                    LogRecord.Unit unit = (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, replayedAtMs));
                     UnitApplier.Damage damage = applier.apply(unit);
                     if (damage != null) {
                         throw new AssertionError(damage.failure());
@@ -78,9 +113,46 @@ public final class ShadowKeyspace {
                         compareKeys(effect);
                     }
                 } catch (RuntimeException | RdbFormatException | AssertionError e) {
-                    if (firstDifference == null) {
-                        firstDifference = new AssertionError(e.getMessage() + "; the effects: " + text(effects), e);
+                    note(e, "the effects: " + text(effects));
+                }
+            }
+            if (sweepCreditBytes.addAndGet(SWEPT_BYTES_PER_RECORD) >= server.memory().dataBytes()) {
+                sweep();
+            }
+        }
+
+        /** Waits for no slot, because the caller may have locked others. */
+        void sweep() {
+            sweepCreditBytes.set(0);
+            for (Keyspace keyspace : server.existing()) {
+                Keyspace copies = shadow.get(keyspace.database());
+                BitSet indexes = keyspace.slotsWithKeys();
+                synchronized (ShadowKeyspace.this) {
+                    indexes.or(copies.slotsWithKeys());
+                }
+                indexes.stream().mapToObj(keyspace::slot).forEach(original -> {
+                    if (original.tryLock()) {
+                        try {
+                            sweep(original, copies.slot(original.index()));
+                        } finally {
+                            original.unlock();
+                        }
                     }
+                });
+            }
+        }
+
+        private void sweep(Slot original, Slot copy) {
+            synchronized (ShadowKeyspace.this) {
+                copy.lock();
+                try {
+                    if (!original.isOccupied()) { // a script commits at its end
+                        requireEqual(original, copy);
+                    }
+                } catch (RuntimeException | AssertionError e) {
+                    note(e, "no effect has named this change");
+                } finally {
+                    copy.unlock();
                 }
             }
         }
@@ -102,22 +174,37 @@ public final class ShadowKeyspace {
             Slot copy = shadow.get(database).slotOf(key);
             copy.lock();
             try {
-                Entry entry = original.find(key);
-                String expected = summary(entry);
-                String replayed = summary(copy.find(key));
-                check(
-                        expected.equals(replayed),
-                        "the key " + Ascii.string(key) + " in database " + database + " is " + expected
-                                + ", but its replay is " + replayed);
-                if (entry != null) {
-                    Object loaded = DumpPayload.parse(DumpPayload.of(entry.value()), server.types());
-                    check(
-                            SlotDigest.hashOf(loaded) == SlotDigest.hashOf(entry.value()),
-                            "the RDB format changes the key " + Ascii.string(key));
+                requireEqual(original, copy, key);
+                Entry replayed = copy.find(key);
+                if (replayed != null) {
+                    Object value = requireNonNull(original.find(key)).value();
+                    Object loaded = DumpPayload.parse(DumpPayload.of(value), server.types());
+                    long hash = SlotDigest.hashOf(replayed.value());
+                    check(SlotDigest.hashOf(loaded) == hash, "the RDB format changes the key " + Ascii.string(key));
+                    if (hash % ONE_RELOAD_IN == 0) {
+                        copy.setValue(replayed, loaded);
+                    }
                 }
             } finally {
                 copy.unlock();
             }
+        }
+    }
+
+    /** Throws an {@link AssertionError} unless two locked slots have equal keys. */
+    public static void requireEqual(Slot original, Slot copy) {
+        original.forEach(entry -> requireEqual(original, copy, entry.key()));
+        if (copy.size() != original.size()) {
+            copy.forEach(entry -> requireEqual(original, copy, entry.key()));
+        }
+    }
+
+    private static void requireEqual(Slot original, Slot copy, byte[] key) {
+        String expected = summary(original.find(key));
+        String replayed = summary(copy.find(key));
+        if (!expected.equals(replayed)) {
+            throw new AssertionError("the key " + Ascii.string(key) + " in database " + original.database() + " is "
+                    + expected + ", but its replay is " + replayed);
         }
     }
 

@@ -36,6 +36,10 @@ class ShadowKeyspaceTest {
                 .flags(Flag.WRITE)
                 .keys(1, 1, 1, "OW", "update")
                 .runs(ShadowKeyspaceTest::buggy));
+        commands.add(command("buggyread", 2)
+                .flags(Flag.READONLY)
+                .keys(1, 1, 1, "RO", "access")
+                .runs(call -> call.slotOf(call.argument(1)).remove(call.argument(1), 1)));
         return new CommandTable(commands);
     }
 
@@ -48,6 +52,9 @@ class ShadowKeyspaceTest {
             case "expiry" -> call.expireAt(entry, 5000);
             case "deletion" -> call.delete(call.argument(1));
             default -> {}
+        }
+        if (Ascii.string(call.argument(2)).equals("clock")) {
+            call.expireAt(entry, call.nowMs() + 1);
         }
         call.reply().ok();
     }
@@ -66,6 +73,7 @@ class ShadowKeyspaceTest {
         "fault, a bug",
         "value, but its replay is a string",
         "expiry, the expiry 5000",
+        "clock, the expiry 1001",
         "deletion, but its replay is missing"
     })
     void eachKindOfBugIsFound(String bug, String words) {
@@ -73,6 +81,18 @@ class ShadowKeyspaceTest {
 
         String difference = shadow.takeDifference().orElseThrow().getMessage();
         assertTrue(difference.contains(words) && difference.endsWith("BUGGY {t}a " + bug), difference);
+        runner.run(1000, "DEL", "{t}a");
         assertEquals(Optional.empty(), shadow.takeDifference());
+    }
+
+    @Test
+    void aChangeWithoutAnEffectIsFoundAlthoughItsKeyIsOverwrittenLater() {
+        runner.run(1000, "SET", "{t}a", "1");
+        runner.run(1000, "BUGGYREAD", "{t}a");
+        runner.run(1000, "SET", "{t}b", "1");
+        runner.run(1000, "SET", "{t}a", "2");
+
+        String difference = shadow.takeDifference().orElseThrow().getMessage();
+        assertTrue(difference.startsWith("the key {t}a in database 0 is missing"), difference);
     }
 }

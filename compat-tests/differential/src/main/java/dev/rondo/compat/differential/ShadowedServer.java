@@ -1,0 +1,53 @@
+package dev.rondo.compat.differential;
+
+import dev.rondo.compat.testkit.RondoNodes;
+import dev.rondo.compat.testkit.ServerProcess;
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.StartException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** A single server in this JVM, which a {@link ShadowKeyspace} follows. */
+final class ShadowedServer implements AutoCloseable {
+    private final ShadowKeyspace shadow = new ShadowKeyspace();
+    private final Path folder = RondoNodes.newFolder();
+    private final NodeLifecycle server;
+
+    ShadowedServer(Config config, TestHooks hooks) throws ConfigException, StartException {
+        this.server = NodeLifecycle.start(
+                config.set("cluster-enabled", "no")
+                        .set("bind", "127.0.0.1")
+                        .set("port", Integer.toString(RondoNodes.freePort()))
+                        .set("dir", folder.toString())
+                        .set("enable-debug-command", "yes")
+                        .set("save", ""),
+                hooks.withObserver(shadow::follow));
+    }
+
+    int port() {
+        return server.port();
+    }
+
+    /** See {@link ShadowKeyspace#takeDifference}. */
+    Optional<String> takeDifference() {
+        return shadow.takeDifference().map(Throwable::getMessage);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+        ServerProcess.removeFolder(folder);
+    }
+}

@@ -1,5 +1,6 @@
 package dev.rondo.server.commit;
 
+import java.util.List;
 import dev.rondo.server.keyspace.Slot;
 import org.jspecify.annotations.Nullable;
 
@@ -18,4 +19,7 @@ public interface SlotHistory {
      * @throws IllegalArgumentException if the term has another form
      */
     void restore(Slot slot, String term);
+
+    /** Notes, also on disk, that the loaded contents lack these stored keys. Follows {@link #restore}, if that is called. */
+    void lose(Slot slot, List<byte[]> keys);
 }

@@ -1,5 +1,7 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
@@ -78,14 +80,19 @@ record ClusterJoin(
     /** Loads what a cluster node has on disk, before it tells the other nodes what it has. */
     private void loadSlots(Config config, Node node) throws StartException {
         Storage storage = node.storage();
-        LoadedSlots loaded = new LoadedSlots(replayer, node.scripts());
+        LoadedSlots loaded = new LoadedSlots(replayer, node.commands(), node.scripts());
         storage.load(loaded, history, node.clock().nowMs());
         config.whenChanged(storage::follow);
         cluster.keepTables(directory.path(), new AofSlotDisk(storage.aof()));
     }
 
     /** Takes what a cluster node has on disk besides the keys of a snapshot. */
-    private record LoadedSlots(Replayer replayer, ScriptLanes scripts) implements SlotReplay {
+    private record LoadedSlots(Replayer replayer, CommandTable commands, ScriptLanes scripts) implements SlotReplay {
+        @Override
+        public @Nullable CommandSpec specOf(byte[][] command) {
+            return commands.named(command);
+        }
+
         @Override
         public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
             return replayer.apply(slot, version, nowMs, command);

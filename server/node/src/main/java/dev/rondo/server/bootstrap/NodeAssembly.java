@@ -595,6 +595,11 @@ final class NodeAssembly {
             replication().restore(slot, term);
         }
 
+        @Override
+        public void lose(Slot slot, List<byte[]> keys) {
+            replication().lose(slot, keys);
+        }
+
         private Replication replication() {
             return requireNonNull(cluster).replication();
         }

@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.persistence.aof.file.AofCommand;
+import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
@@ -30,6 +32,7 @@ public final class AofReplayer implements Storage.Replay {
     private final ScriptLanes scripts;
     private final EffectRunner runner;
     private final SlotLocks locks = new SlotLocks();
+    private final LostKeys lost;
     private long failed;
 
     public AofReplayer(Node node) {
@@ -42,6 +45,10 @@ public final class AofReplayer implements Storage.Replay {
         this.databases = databases;
         this.scripts = node.scripts();
         this.runner = new EffectRunner(databases, node.commandStats().newShard());
+        this.lost = new LostKeys(name -> {
+            byte[] key = name.key().bytes();
+            databases.get(name.database()).slotOf(key).remove(key, 0);
+        });
     }
 
     @Override
@@ -57,25 +64,45 @@ public final class AofReplayer implements Storage.Replay {
     }
 
     @Override
-    public void run(int database, byte[][] logged, long nowMs) throws LoadException {
-        byte[][] arguments = commands.renamed().fromLog(logged);
-        if (database >= databases.count()) {
-            throw new LoadException("a command in database " + database + ", but the directive databases allows only "
-                    + databases.count() + " databases");
-        }
+    public void run(AofCommand logged, long nowMs) throws LoadException {
+        byte[][] arguments = commands.renamed().fromLog(logged.arguments());
+        int database = logged.database();
+        requireDatabase(database);
         if (runForeign(arguments, nowMs)) {
             return;
         }
         Keyspace keyspace = databases.get(database);
         CommandSpec spec = commands.named(arguments);
+        if (spec != null && !spec.acceptsArity(arguments.length)) {
+            throw new LoadException("an invalid " + Ascii.string(arguments[0]));
+        }
         if (spec == null || spec.aofReplay() == null) {
-            runOnKeys(keyspace, spec, arguments, nowMs);
+            runOnKeys(logged, keyspace, spec, arguments, nowMs);
             return;
         }
         String error = runner.runInKeyspace(keyspace, keyspace.slot(0), nowMs, spec, arguments);
         if (error != null) {
             throw new LoadException("the command " + spec.fullName() + ", which fails: " + error);
         }
+        switch (spec.fullName()) {
+            case "flushall" -> lost.flushed(name -> true);
+            case "flushdb" -> lost.flushed(name -> name.database() == database);
+            case "swapdb" -> lost.swapped(Arguments.toInt(arguments[1]), Arguments.toInt(arguments[2]));
+            default -> {}
+        }
+    }
+
+    /** A wrong directive must not cost keys. */
+    private void requireDatabase(int database) throws LoadException {
+        if (database >= databases.count()) {
+            throw new LoadException("a command in database " + database + ", but the directive databases allows only "
+                    + databases.count() + " databases");
+        }
+    }
+
+    @Override
+    public List<LostKeys.Name> lostKeys() {
+        return lost.all();
     }
 
     /** Runs a command without keys that only other servers log. Returns false for any other command. */
@@ -102,18 +129,27 @@ public final class AofReplayer implements Storage.Replay {
         }
     }
 
-    private void runOnKeys(Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
+    private void runOnKeys(AofCommand logged, Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
             throws LoadException {
         byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
         if (spec == null || keys == null || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
             throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed"
                     + (spec != null && spec.name().startsWith("eval") ? AS_EFFECTS : ""));
         }
+        if (logged.isOwn() && spec.hasOtherDatabase()) {
+            requireDatabase(spec.otherDatabase(arguments));
+        }
         locks.clear();
         CommandSlots.add(locks, databases, keyspace, keys, spec, arguments);
         locks.lock();
         try {
-            if (runner.runInKeyspace(keyspace, locks.first(), nowMs, spec, arguments) != null) {
+            String error = lost.admits(logged.database(), spec, arguments)
+                    ? runner.runInKeyspace(keyspace, locks.first(), nowMs, spec, arguments)
+                    : null;
+            if (error != null && (logged.isOwn() || EffectRunner.isFault(error))) {
+                log.error("{} at offset {} of the append-only log fails: {}", spec.fullName(), logged.offset(), error);
+                lost.lose(logged.database(), spec, arguments);
+            } else if (error != null) {
                 failed++;
                 log.debug("The command {} in the log fails", spec.fullName());
             }
@@ -122,7 +158,7 @@ public final class AofReplayer implements Storage.Replay {
         }
     }
 
-    /** The number of commands that have returned an error. They have failed for the client, too. */
+    /** The number of Redis's commands that have returned an error. Redis ignores them too. */
     public long failed() {
         return failed;
     }

@@ -35,6 +35,8 @@ public final class EffectRunner {
         throw new IllegalStateException("a replayed effect had effects");
     };
 
+    private static final String FAULT = "ERR the effect throws ";
+
     private final Call call;
     private final ReplyWriter reply = new ReplyWriter(1024);
 
@@ -70,6 +72,11 @@ public final class EffectRunner {
         return run(spec, requireNonNullElse(spec.aofReplay(), spec.body()), command);
     }
 
+    /** Whether an error of this class stands for an exception, and not for a reply of the command. */
+    static boolean isFault(String error) {
+        return error.startsWith(FAULT);
+    }
+
     private @Nullable String run(CommandSpec spec, CommandSpec.Body body, byte[][] command) {
         reply.reset();
         reply.clearError();
@@ -80,7 +87,7 @@ public final class EffectRunner {
             reply.error(e.getMessage());
         } catch (RuntimeException | StackOverflowError | AssertionError e) {
             log.error("The effect {} throws", spec.fullName(), e);
-            return "ERR " + e;
+            return FAULT + e;
         }
         return reply.lastError();
     }

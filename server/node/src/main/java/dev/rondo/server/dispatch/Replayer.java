@@ -45,10 +45,11 @@ public final class Replayer {
         if (spec == null) {
             throw new IllegalArgumentException("unknown effect " + Ascii.string(command[0]));
         }
-        if (own.runner.runInSlot(slot, database, version, nowMs, spec, command) == null) {
+        String error = own.runner.runInSlot(slot, database, version, nowMs, spec, command);
+        if (error == null) {
             return true;
         }
-        log.debug("Slot {}: effect {} fails", slot.index(), spec.fullName());
+        log.debug("Slot {}: effect {} fails: {}", slot.index(), spec.fullName(), error);
         return false;
     }
 }

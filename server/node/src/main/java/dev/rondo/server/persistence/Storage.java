@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence;
 
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
@@ -50,7 +52,10 @@ public final class Storage {
         void load(List<byte[]> libraries) throws LoadException;
 
         /** Runs a command of the AOF. */
-        void run(int database, byte[][] command, long nowMs) throws LoadException;
+        void run(AofCommand command, long nowMs) throws LoadException;
+
+        /** The keys that failed commands have cost so far. */
+        List<LostKeys.Name> lostKeys();
     }
 
     /** A load of all keys, which may be in progress. Any thread may ask. */
@@ -127,6 +132,7 @@ public final class Storage {
     private volatile boolean isLoading = true;
     private volatile LastSnapshot lastSnapshot = LastSnapshot.WITH_SAVE_POINTS;
     private volatile @Nullable Load load;
+    private volatile int lostKeys;
 
     /**
      * Creates an object that does nothing until {@link #load}.
@@ -220,12 +226,22 @@ public final class Storage {
      */
     public void load(Replay replay, long nowMs) throws StartException {
         load(new PlainContent(replay, nowMs), nowMs);
+        List<LostKeys.Name> lost = replay.lostKeys();
+        for (LostKeys.Name name : lost) {
+            name.report();
+            Effects deletion = new Effects();
+            deletion.add(0, new byte[][] {Ascii.bytes("DEL"), name.key().bytes()}, name.database());
+            aof.append(deletion);
+        }
+        lostKeys = lost.size();
     }
 
     /** As the other method, for a cluster node. Loads nothing if {@code appendonly} is {@code no}. */
     public void load(SlotReplay replay, SlotHistory history, long nowMs) throws StartException {
         if (config.get(Config.APPEND_ONLY)) {
-            load(new AofSlotLoader(databases.get(0), history, replay), nowMs);
+            AofSlotLoader slots = new AofSlotLoader(databases.get(0), history, replay);
+            load(slots, nowMs);
+            lostKeys = slots.lostKeys();
         }
         if (load == null && Files.exists(snapshotFile())) {
             log.warn(
@@ -333,7 +349,7 @@ public final class Storage {
         public void unit(List<AofCommand> commands) throws IOException {
             for (AofCommand each : commands) {
                 try {
-                    replay.run(each.database(), each.arguments(), nowMs);
+                    replay.run(each, nowMs);
                 } catch (LoadException e) {
                     throw new IOException("at offset " + each.offset() + " the log contains " + e.getMessage(), e);
                 } catch (RuntimeException e) { // for example, since arguments are missing
@@ -357,6 +373,11 @@ public final class Storage {
     /** The last load; null if nothing was loaded. */
     public @Nullable Load lastLoad() {
         return load;
+    }
+
+    /** The number of keys that were not loaded, because an effect in the AOF has failed. */
+    public int lostKeys() {
+        return lostKeys;
     }
 
     // ---- the end ----

@@ -443,6 +443,12 @@ public final class Replication implements SlotHistory, AutoCloseable {
         SlotHistoryCodec.restore(states.of(slot), term);
     }
 
+    @Override
+    public void lose(Slot slot, List<byte[]> keys) {
+        states.of(slot).markDamaged(self);
+        journal.replaced(slot, 0, keys);
+    }
+
     // ---- progress ----
 
     /**
@@ -534,6 +540,11 @@ public final class Replication implements SlotHistory, AutoCloseable {
     /** Replicas that became invalid since the start because of a gap in the sequence numbers. */
     public long gaps() {
         return replicaApplier.gaps.sum();
+    }
+
+    /** How often a slot was synced again because an effect had failed here. */
+    public long failedEffects() {
+        return replicaApplier.failedEffects.sum();
     }
 
     /** Streams from other nodes that had to start again because a message was lost. */

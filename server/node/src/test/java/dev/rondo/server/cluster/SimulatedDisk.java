@@ -1,5 +1,8 @@
 package dev.rondo.server.cluster;
 
+import java.util.Locale;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -31,7 +34,7 @@ public final class SimulatedDisk implements AofJournal.Target {
     public long append(AofUnit unit) {
         List<AofCommand> commands = new ArrayList<>();
         for (int i = 0; i < unit.size(); i++) {
-            commands.add(new AofCommand(units.size(), unit.database(i), unit.command(i), unit.version(i)));
+            commands.add(new AofCommand(units.size(), unit.database(i), unit.command(i), unit.version(i), true));
         }
         AofUnit.Note note = Objects.requireNonNull(unit.note());
         SlotAnnotation copy =
@@ -75,6 +78,11 @@ public final class SimulatedDisk implements AofJournal.Target {
     }
 
     private static final class Commands implements SlotReplay {
+        @Override
+        public CommandSpec specOf(byte[][] command) {
+            return CommandSpec.command(Ascii.string(command[0]).toLowerCase(Locale.ROOT), -2).keys(1, 1, 1, "RW");
+        }
+
         @Override
         public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
             return SimulatedCommands.run(slot, version, command);

@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence;
 
+import dev.rondo.server.persistence.aof.file.AofCommand;
+import dev.rondo.server.persistence.aof.LostKeys;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -33,7 +35,12 @@ class StorageTest {
             public void load(List<byte[]> libraries) {}
 
             @Override
-            public void run(int database, byte[][] command, long nowMs) {
+            public List<LostKeys.Name> lostKeys() {
+                return List.of();
+            }
+
+            @Override
+            public void run(AofCommand command, long nowMs) {
                 if (ofCommand instanceof Error error) {
                     throw error;
                 }

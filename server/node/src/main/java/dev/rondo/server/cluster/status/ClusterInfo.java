@@ -118,6 +118,7 @@ public final class ClusterInfo {
                 .field("cluster_slots_taken_outdated", cluster.slotsTakenOutdated())
                 .field("cluster_effects_applied", replication.effectsApplied())
                 .field("cluster_sequence_gaps", replication.gaps())
+                .field("cluster_failed_effects", replication.failedEffects())
                 .field("cluster_streams_broken", replication.brokenStreams())
                 .field("cluster_stream_gaps", replication.streamGaps())
                 .field(

@@ -355,6 +355,7 @@ public final class NodeInfo {
                 .field("aof_last_bgrewrite_status", rewrites.failedInARow() > 0 ? "err" : "ok")
                 .field("aof_rewrites", rewriteStarts)
                 .field("aof_rewrites_consecutive_failures", rewrites.failedInARow())
+                .field("aof_last_load_keys_lost", storage.lostKeys())
                 .field("aof_last_write_status", aof.hasFailed() ? "err" : "ok")
                 .field("aof_last_cow_size", 0)
                 .field("module_fork_in_progress", 0)

@@ -76,7 +76,7 @@ public final class AofJournal implements Journal, BaseListener {
      * The version of a DEL for a key that no client has deleted, for example because another replica replaces this one.
      * It is older than every write, so that the deletion does not count when replicas are merged.
      */
-    private static final long NOBODY_DELETED = 1;
+    static final long NOBODY_DELETED = 1;
 
     /** A larger collection is compressed, because it must fit into one argument of a command. */
     private static final long MAX_UNCOMPRESSED_BYTES = 64L << 20;

@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence.aof;
 
+import java.util.stream.Collectors;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.KeySlot;
@@ -31,6 +33,7 @@ public final class AofSlotLoader implements LoadedContent {
     private final Keyspace keyspace;
     private final SlotHistory history;
     private final SlotReplay replay;
+    private final LostKeys lost;
     private final @Nullable String[] terms = new String[KeySlot.SLOTS]; // null if the contents are incomplete
     private @Nullable SlotAnnotation note; // on the next unit
 
@@ -39,6 +42,7 @@ public final class AofSlotLoader implements LoadedContent {
         this.keyspace = keyspace;
         this.history = history;
         this.replay = replay;
+        this.lost = new LostKeys(name -> keyspace.slotOfStored(stored(name)).remove(stored(name), AofJournal.NOBODY_DELETED));
     }
 
     @Override
@@ -110,19 +114,35 @@ public final class AofSlotLoader implements LoadedContent {
                 if (each.database() >= StoredKey.MAX_DATABASES) {
                     throw new IOException("at offset " + each.offset() + " the log uses database " + each.database());
                 }
-                byte[][] effect = DatabaseEffects.of(each.database(), each.arguments());
-                if (!replay.apply(slot, version, present.nowMs(), effect)) {
-                    log.error(
-                            "{} at offset {} of the log fails; slot {} will be compared with other copies",
-                            Ascii.string(each.arguments()[0]),
-                            each.offset(),
-                            slot.index());
-                    terms[slot.index()] = null;
-                }
+                run(slot, version, present.nowMs(), each);
             }
         } finally {
             slot.unlock();
         }
+    }
+
+    private void run(Slot slot, long version, long nowMs, AofCommand logged) throws IOException {
+        int database = logged.database();
+        byte[][] command = logged.arguments();
+        CommandSpec spec = replay.specOf(command);
+        if (spec == null) {
+            throw new IOException(
+                    "at offset " + logged.offset() + " the log contains the unknown command " + Ascii.string(command[0]));
+        }
+        if (!lost.admits(database, spec, command)
+                || replay.apply(slot, version, nowMs, DatabaseEffects.of(database, command))) {
+            return;
+        }
+        if (terms[slot.index()] != null) {
+            log.error("{} at offset {} of the append-only log fails", spec.fullName(), logged.offset());
+        } else if (spec.keysOrNone(command).stream().allMatch(key -> slot.find(StoredKey.of(database, key)) == null)) {
+            return; // during a full sync, an effect can come before its key
+        }
+        lost.lose(database, spec, command);
+    }
+
+    private static byte[] stored(LostKeys.Name name) {
+        return StoredKey.of(name.database(), name.key().bytes());
     }
 
     /** Takes {@code FUNCTION LOAD REPLACE code} or {@code FUNCTION DELETE name}. */
@@ -141,17 +161,31 @@ public final class AofSlotLoader implements LoadedContent {
 
     @Override
     public void end() {
+        lost.all().forEach(LostKeys.Name::report);
+        Map<Integer, List<byte[]>> lostBySlot =
+                lost.all().stream().map(AofSlotLoader::stored).collect(Collectors.groupingBy(StoredKey::slotOf));
         for (int i = 0; i < KeySlot.SLOTS; i++) {
             String term = terms[i];
-            if (term != null) {
+            List<byte[]> lostKeys = lostBySlot.get(i);
+            if (term != null || lostKeys != null) {
                 Slot slot = keyspace.slot(i);
                 slot.lock();
                 try {
-                    history.restore(slot, term);
+                    if (term != null) {
+                        history.restore(slot, term);
+                    }
+                    if (lostKeys != null) {
+                        history.lose(slot, lostKeys);
+                    }
                 } finally {
                     slot.unlock();
                 }
             }
         }
+    }
+
+    /** The number of keys that failed effects have cost. */
+    public int lostKeys() {
+        return lost.all().size();
     }
 }

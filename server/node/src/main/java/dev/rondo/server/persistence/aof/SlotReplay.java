@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence.aof;
 
+import org.jspecify.annotations.Nullable;
+import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.snapshot.LoadException;
 
@@ -13,6 +15,9 @@ public interface SlotReplay {
      * @return false if it fails
      */
     boolean apply(Slot slot, long version, long nowMs, byte[][] command);
+
+    /** The declaration of a command; null if it is unknown. */
+    @Nullable CommandSpec specOf(byte[][] command);
 
     /** Takes a change of a function library. The code is empty if it was deleted. */
     void library(String name, long version, byte[] code);

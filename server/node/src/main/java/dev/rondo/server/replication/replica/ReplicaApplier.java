@@ -70,6 +70,7 @@ public final class ReplicaApplier {
 
     public final LongAdder recordsApplied = new LongAdder();
     public final LongAdder gaps = new LongAdder();
+    public final LongAdder failedEffects = new LongAdder();
 
     /**
      * Starts without requests.
@@ -546,10 +547,11 @@ public final class ReplicaApplier {
     }
 
     /**
-     * Makes a replica invalid that differs from its primary's. Its entries are only useful for a comparison.
+     * Makes a replica invalid in which an effect has failed. Its entries are only useful for a comparison.
      */
     private void invalidateDiverged(SlotState state) {
         Slot slot = state.slot();
+        failedEffects.increment();
         log.warn("Slot {}: the replica differs from its primary, and will be compared", slot.index());
         doubtful.clear(slot);
         invalidate(state);
@@ -566,7 +568,7 @@ public final class ReplicaApplier {
             return false;
         }
         byte[][] keys = keysOf.apply(command);
-        return keys.length == 1 && (slot.find(keys[0]) == null || doubtful.add(slot, keys[0]));
+        return keys.length == 1 && doubtful.add(slot, keys[0]);
     }
 
     /** Clears a replica after a fault, because its contents are useless. */

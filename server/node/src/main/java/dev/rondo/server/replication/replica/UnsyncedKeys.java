@@ -15,14 +15,19 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class UnsyncedKeys {
     /** Maximum number of such keys in one slot. With more, the replica counts as wrong at once. */
-    private static final int MAX_IN_SLOT = 1024;
+    private static final int MAX_IN_SLOT = 2048;
+
+    /** Effects can fail on any number of missing keys without a fault, so only so many of these keys are noted. */
+    private static final int MAX_MISSING_IN_SLOT = 1024;
 
     private final Map<Slot, Set<Key>> bySlot = new ConcurrentHashMap<>();
 
     /** Notes that an effect has failed. Returns false if the slot has too many such keys. */
     boolean add(Slot slot, byte[] key) {
         Set<Key> keys = bySlot.computeIfAbsent(slot, any -> new HashSet<>());
-        keys.add(new Key(key));
+        if (keys.size() < MAX_MISSING_IN_SLOT || slot.find(key) != null) {
+ keys.add(new Key(key));
+}
         return keys.size() <= MAX_IN_SLOT;
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.replication.state;
 
+import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
@@ -276,6 +277,22 @@ public final class SlotState {
         slot.markConsistent();
         begin(of);
         isRestored = true;
+    }
+
+    /**
+     * Notes that a replica from disk has lost keys. It may still be the best replica of the other keys. It gets a term
+     * of its own, so that no other replica counts as equal. It steps back by one change, so that an intact one wins.
+     */
+    public void markDamaged(Identity self) {
+        if (term != null) {
+            SlotPosition at = slot.position();
+            long acknowledgedSequence = at.acknowledgedSequence();
+            long acknowledgedVersion = at.acknowledgedVersion();
+            at.sequence(Math.max(1, at.sequence() - 1), at.lastVersion());
+            at.acknowledgeOnly(Math.min(acknowledgedSequence, at.sequence()), acknowledgedVersion);
+            timelines = TimelineHistory.NONE;
+            begin(new Term(term.epoch(), self));
+        }
     }
 
     /** Whether this node has loaded the replica from disk, and has not compared it with any other replica yet. */

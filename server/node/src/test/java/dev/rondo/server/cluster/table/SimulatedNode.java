@@ -288,6 +288,11 @@ public final class SimulatedNode {
         public void restore(Slot slot, String term) {
             replication.restore(slot, term);
         }
+
+        @Override
+        public void lose(Slot slot, List<byte[]> keys) {
+            replication.lose(slot, keys);
+        }
     }
 
     private final class SlotEvents implements ReplicationListener {

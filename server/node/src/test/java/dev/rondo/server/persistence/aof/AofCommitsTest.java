@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof;
 
+import dev.rondo.server.persistence.aof.file.AofCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.commit.Effects;
@@ -25,7 +26,12 @@ public class AofCommitsTest {
         public void load(List<byte[]> libraries) {}
 
         @Override
-        public void run(int database, byte[][] command, long nowMs) {}
+        public List<LostKeys.Name> lostKeys() {
+                return List.of();
+            }
+
+            @Override
+            public void run(AofCommand command, long nowMs) {}
     };
 
     public static final SnapshotSource NO_SCRIPTS = new SnapshotSource() {

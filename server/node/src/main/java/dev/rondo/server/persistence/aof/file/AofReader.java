@@ -109,7 +109,7 @@ public final class AofReader {
                 if (in.peek() == '#') {
                     comment(start);
                 } else {
-                    unit();
+                    unit(false);
                 }
             } catch (UnreadableException e) {
                 return end(start, e);
@@ -121,8 +121,8 @@ public final class AofReader {
         return new AofEnd(path, in.size(), 0, "");
     }
 
-    private void unit() throws IOException, UnreadableException {
-        List<AofCommand> commands = parser.unit();
+    private void unit(boolean isOwn) throws IOException, UnreadableException {
+        List<AofCommand> commands = parser.unit(isOwn);
         if (!commands.isEmpty()) {
             consumer.unit(commands);
         }
@@ -181,7 +181,7 @@ public final class AofReader {
                 if (in.peek() == '#') {
                     commentInBlock();
                 } else {
-                    unit();
+                    unit(true);
                 }
             } catch (UnreadableException e) {
                 throw new CorruptAofException(path, start, e.getMessage());

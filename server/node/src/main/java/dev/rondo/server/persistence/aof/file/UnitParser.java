@@ -30,7 +30,7 @@ final class UnitParser {
     }
 
     /** Reads the next unit. The list is empty if it only selects a database. */
-    List<AofCommand> unit() throws IOException, UnreadableException {
+    List<AofCommand> unit(boolean isOwn) throws IOException, UnreadableException {
         List<AofCommand> unit = new ArrayList<>(1);
         boolean isTransaction = false;
         do {
@@ -57,7 +57,7 @@ final class UnitParser {
             } else if (command.length == 2 && Ascii.equalsIgnoreCase(command[0], "select")) {
                 select(command[1]);
             } else {
-                unit.add(new AofCommand(offset, database, command, version));
+                unit.add(new AofCommand(offset, database, command, version, isOwn));
             }
         } while (isTransaction);
         return unit;

@@ -1,0 +1,107 @@
+package dev.rondo.server;
+
+import static dev.rondo.server.RestartingNodes.eventually;
+import static dev.rondo.server.GatewayCluster.expectError;
+import static java.util.stream.Collectors.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.toy.TapeType;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Writes that are hard to replay, and the gates before writes, with each mechanism that carries effects. */
+class AwkwardWritesTest {
+    private final AtomicLong aheadMs = new AtomicLong();
+    private final TestHooks hooks = TestHooks.NONE.withClock(() -> System.currentTimeMillis() + aheadMs.get());
+
+    @Test
+    void anAofReplaysThem(@TempDir Path folder) {
+        String[] directives = {"dir", folder.toString(), "appendonly", "yes", "enable-debug-command", "yes"};
+        List<Object> written;
+        try (PlainNode node = PlainNode.with(hooks, directives)) {
+            WireClient client = node.connect();
+            write(client, node.connect());
+            checkGates(client);
+            written = contents(client);
+        }
+        try (PlainNode node = PlainNode.with(hooks, directives)) {
+            assertEquals(written, contents(node.connect()));
+            assertEquals(0, GatewayCluster.figure(node, "aof_last_load_keys_lost"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"commit-mode async", "commit-mode raft", "cluster-enabled no"})
+    @Tag("slow")
+    void aReplicaReplaysThem(String form) throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(hooks, 2, form, "cluster-databases 2", "enable-debug-command yes");
+                CapturedLog log = new CapturedLog();
+                WireClient client = WireClient.to(cluster.primaryOf("{t}").port());
+                WireClient user = WireClient.to(cluster.primaryOf("{t}").port())) {
+            write(client, user);
+            assertEquals(1L, user.call("WAIT", "1", "0"));
+            List<Object> written = contents(client);
+            for (RondoServer node : cluster.nodes()) {
+                try (WireClient reader = WireClient.to(node.port())) {
+                    run(reader, node.group() == null ? "READONLY" : "RONDO LOCAL");
+                    eventually(() -> written.equals(contents(reader)));
+                }
+            }
+            checkGates(client);
+            assertEquals(List.of(), log.lines().stream().filter(line -> line.contains(" fails")).toList());
+        }
+    }
+
+    private void write(WireClient client, WireClient user) {
+        run(client, "DEBUG SET-ACTIVE-EXPIRE 0");
+        run(client, "HSETEX {t}h PX 1 FIELDS 300" + IntStream.range(0, 300).mapToObj(i -> " f" + i + " v").collect(joining()));
+        aheadMs.addAndGet(3);
+        run(client, "RENAME {t}h {t}renamed");
+
+        run(client, "XADD {t}s 1-1 f v; XSETID {t}s 1-1 ENTRIESADDED 9223372036854775807; XGROUP CREATE {t}s g $");
+        run(client, "XADD {t}s 2-1 f v; XREADGROUP GROUP g c NOACK STREAMS {t}s >");
+
+        run(client, "ACL SETUSER alice on nopass ~* +@all db=0,1");
+        run(user, "AUTH alice any; SET {t}k text; MULTI; SELECT 1; RPUSH {t}k x");
+        run(client, "ACL SETUSER alice db=0");
+        expectError("WRONGTYPE", ((List<?>) user.call("EXEC")).get(1));
+        run(user, "APPEND {t}k s");
+    }
+
+    private static void checkGates(WireClient client) {
+        run(client, "CLIENT PAUSE 600000 WRITE");
+        assertEquals("texts", client.call("EVAL", "#!lua flags=no-writes\nreturn redis.call('GET', KEYS[1])", "1", "{t}k"));
+        run(client, "CLIENT UNPAUSE; CONFIG SET min-replicas-to-write 2");
+        expectError("NOREPLICAS", client.call("FLUSHALL"));
+        assertEquals("texts", client.call("GET", "{t}k"));
+    }
+
+    private static List<Object> contents(WireClient client) {
+        return Stream.of("HGETALL {t}renamed", "XINFO GROUPS {t}s", "GET {t}k")
+                .map(command -> client.call(command.split(" ")))
+                .toList();
+    }
+
+    private static void run(WireClient client, String commands) {
+        for (String command : commands.split("; ")) {
+            Object reply = client.call(command.split(" "));
+            assertFalse(reply instanceof WireClient.Err, () -> command + ": " + reply);
+        }
+    }
+}

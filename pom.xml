@@ -76,7 +76,7 @@
     <excluded.tags>redis8,valkey,s3,node,python,resp3,applications,spring,browser,helm</excluded.tags>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
-    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Djava.net.preferIPv4Stack=true -Dsun.misc.unsafe.memory.access=allow</test.jvm>
+    <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow</test.jvm>
     <!-- The result of a test does not depend on the user's language and environment. -->
     <test.locale>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.country=US</test.locale>
     <surefire.excludedEnvironmentVariables>JAVA_TOOL_OPTIONS,JDK_JAVA_OPTIONS,_JAVA_OPTIONS,RONDO_JAVA_OPTS,RONDO_FROM_AUTH,REDISCLI_AUTH,NOTIFY_SOCKET,AWS_ENDPOINT_URL,AWS_ENDPOINT_URL_S3,AWS_PROFILE</surefire.excludedEnvironmentVariables>

@@ -19,7 +19,7 @@
     <test.forks>6</test.forks>
     <!-- The others compute for long. With the JVM's own thresholds, optimizing would take half of all time. -->
     <test.thresholds>-XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=100000 -XX:Tier4CompileThreshold=1000000 -XX:Tier4BackEdgeThreshold=2000000</test.thresholds>
-    <test.jvm>-Xmx2g -XX:+UseSerialGC ${test.thresholds} -XX:InlineSmallCode=1000 -Djava.net.preferIPv4Stack=true</test.jvm>
+    <test.jvm>-Xmx2g -XX:+UseSerialGC ${test.thresholds} -XX:InlineSmallCode=1000</test.jvm>
   </properties>
 
   <dependencies>

@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.HostPort;
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.TablePlanner;
@@ -61,9 +62,8 @@ public record BusConfig(
      */
     public BusConfig {
         Objects.requireNonNull(lostSlots, "lostSlots");
-        seeds = List.copyOf(seeds);
+        seeds = seeds.stream().map(BusConfig::checkedSeed).toList();
         others = Map.copyOf(others);
-        seeds.forEach(BusConfig::checkSeed);
         check(
                 busPort >= 1 && busPort + TRANSPORT_PORT_OFFSET <= 65_535,
                 "the bus port must be between 1 and " + (65_535 - TRANSPORT_PORT_OFFSET) + ", not " + busPort);
@@ -100,17 +100,12 @@ public record BusConfig(
         }
     }
 
-    private static void checkSeed(String seed) {
-        int colon = seed.lastIndexOf(':');
-        boolean good = colon > 0 && colon < seed.length() - 1;
-        if (good) {
-            String digits = seed.substring(colon + 1);
-            good = digits.length() <= 5
-                    && digits.chars().allMatch(c -> c >= '0' && c <= '9')
-                    && Integer.parseInt(digits) >= 1
-                    && Integer.parseInt(digits) <= 65_535;
+    private static String checkedSeed(String seed) {
+        try {
+            return HostPort.parse(seed).toString();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("not an address host:port of a node to join: " + seed, e);
         }
-        check(good, "not an address host:port of a node to join: " + seed);
     }
 
     /** The same with another cluster name or other secrets. */

@@ -1,5 +1,7 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.membership.HostPort;
+import java.util.stream.Collectors;
 import dev.rondo.membership.group.protocol.HeartbeatDetection;
 import dev.rondo.membership.group.protocol.SplitDetection;
 import java.io.IOException;
@@ -153,16 +155,11 @@ final class BusStack implements ProtocolStackConfigurator {
 
     /** The seeds in JGroups's notation, {@code host[port],host[port]}. */
     private static String initialHosts(BusConfig config) {
-        StringBuilder hosts = new StringBuilder();
-        for (String seed : config.seeds()) {
-            int colon = seed.lastIndexOf(':');
-            hosts.append(hosts.isEmpty() ? "" : ",")
-                    .append(seed, 0, colon)
-                    .append('[')
-                    .append(seed, colon + 1, seed.length())
-                    .append(']');
-        }
-        return hosts.isEmpty() ? config.bindHost() + "[" + config.busPort() + "]" : hosts.toString();
+        String hosts = config.seeds().stream()
+                .map(HostPort::parse)
+                .map(seed -> seed.host() + "[" + seed.port() + "]")
+                .collect(Collectors.joining(","));
+        return hosts.isEmpty() ? config.bindHost() + "[" + config.busPort() + "]" : hosts;
     }
 
     private void add(String name, String... settings) {

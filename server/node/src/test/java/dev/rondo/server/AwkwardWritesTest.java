@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import dev.rondo.server.keyspace.KeySlot;
 import static dev.rondo.server.RestartingNodes.eventually;
 import static dev.rondo.server.GatewayCluster.expectError;
 import static java.util.stream.Collectors.joining;
@@ -52,8 +53,8 @@ class AwkwardWritesTest {
     void aReplicaReplaysThem(String form) throws Exception {
         try (LocalCluster cluster = LocalCluster.start(hooks, 2, form, "cluster-databases 2", "enable-debug-command yes");
                 CapturedLog log = new CapturedLog();
-                WireClient client = WireClient.to(cluster.primaryOf("{t}").port());
-                WireClient user = WireClient.to(cluster.primaryOf("{t}").port())) {
+                WireClient client = WireClient.to(lastingPrimary(cluster).port());
+                WireClient user = WireClient.to(lastingPrimary(cluster).port())) {
             write(client, user);
             assertEquals(1L, user.call("WAIT", "1", "0"));
             List<Object> written = contents(client);
@@ -66,6 +67,20 @@ class AwkwardWritesTest {
             checkGates(client);
             assertEquals(List.of(), log.lines().stream().filter(line -> line.contains(" fails")).toList());
         }
+    }
+
+    /** Raft groups change their leaders until both nodes have the same share. */
+    private static RondoServer lastingPrimary(LocalCluster cluster) {
+        eventually(() -> cluster.nodes().stream().allMatch(node -> node.group() != null || servesHalf(node)));
+        return cluster.primaryOf("{t}");
+    }
+
+    private static boolean servesHalf(RondoServer node) {
+        long served = IntStream.range(0, KeySlot.SLOTS)
+                .mapToObj(node.table()::primary)
+                .filter(primary -> primary != null && primary.port() == node.port())
+                .count();
+        return served == KeySlot.SLOTS / 2;
     }
 
     private void write(WireClient client, WireClient user) {

@@ -127,10 +127,9 @@ class FailedEffectsTest {
             awaitSum(nodes, replica, 3);
             eventually(() -> nodes.ask(replica, "INFO", "persistence").toString().contains("aof_rewrites:1")
                     && nodes.ask(replica, "INFO", "persistence").toString().contains("aof_rewrite_in_progress:0"));
-            try (WireClient client = WireClient.to(nodes.node(1 - replica).port())) {
-                run(client, "TAPE.ADD k 4");
-                assertEquals(List.of(1L, 1L), client.call("WAITAOF", "1", "1", "0"));
-            }
+            nodes.route(0, "TAPE.ADD", "k", "4");
+            awaitSum(nodes, replica, 7);
+            eventually(() -> nodes.ask(replica, "INFO", "persistence").toString().contains("aof_buffer_length:0"));
             assertTrue(nodes.ask(replica, "INFO", "all").toString().contains("cluster_failed_effects:1\r"));
 
             nodes.killAll();

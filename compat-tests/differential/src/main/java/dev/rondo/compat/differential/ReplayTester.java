@@ -48,7 +48,6 @@ final class ReplayTester implements AutoCloseable {
     /** The write commands of the server that have not succeeded yet. */
     List<String> unreachedWrites() {
         try (Side side = Side.asItIs(server.port())) {
-            if (Boolean.getBoolean("stats")) System.out.println(side.inspect("INFO", "commandstats", "stats", "errorstats").asText());
             List<String> reached = COMMAND_STATS.matcher(side.inspect("INFO", "commandstats").asText())
                     .results()
                     .filter(stats -> !stats.group(2).equals(stats.group(3)))

@@ -23,8 +23,7 @@ public final class RondoNodes {
             WITHOUT_C2,
             "-ea:dev.rondo...",
             "-Drondo.move-records=" + Boolean.getBoolean("rondo.move-records"),
-            "-XX:+PrintConcurrentLocks", // in thread dumps
-            "-Djava.net.preferIPv4Stack=true");
+            "-XX:+PrintConcurrentLocks"); // in thread dumps
 
     private RondoNodes() {}
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.membership.HostPort;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.command.CommandException;
@@ -24,7 +25,7 @@ public final class MemberLookup {
     public Member find(String name) {
         Map<NodeId, Member> known = all();
         List<Member> meant =
-                known.values().stream().filter(member -> isMeant(member, name)).toList();
+                known.values().stream().filter(member -> isMeant(member, HostPort.withoutBrackets(name))).toList();
         if (meant.isEmpty()) {
             throw new CommandException("ERR Unknown node " + name);
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import io.netty.util.NetUtil;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.InetSocketAddress;
@@ -27,13 +28,13 @@ final class Addresses {
                         && inet.getAddress().isLoopbackAddress();
     }
 
-    /** An address of the channel as {@code ip:port} or {@code path:0}, or {@code ?:0} if it is unknown. */
+    /** An address of the channel as {@code ip:port}, {@code [ipv6]:port} or {@code path:0}; else {@code ?:0}. */
     static String text(Channel channel, SocketAddress address) {
         if (channel.hasAttr(SOCKET_FILE)) {
             return channel.attr(SOCKET_FILE).get() + ":0";
         }
         return address instanceof InetSocketAddress inet && inet.getAddress() != null
-                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
+                ? NetUtil.toSocketAddressString(NetUtil.toAddressString(inet.getAddress()), inet.getPort())
                 : "?:0";
     }
 }

@@ -1,5 +1,12 @@
 package dev.rondo.server.net;
 
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.unix.IntegerUnixChannelOption;
+import java.nio.channels.spi.SelectorProvider;
+import io.netty.channel.ServerChannel;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.socket.SocketProtocolFamily;
+import java.net.Inet6Address;
 import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -98,6 +105,10 @@ public final class Listener implements AutoCloseable {
     /** The most connections that a loop accepts in one round. */
     private static final int MAX_ACCEPTS = 128;
 
+    // the level and the number of a socket option of Linux
+    private static final int IPPROTO_IPV6 = 41;
+    private static final int IPV6_V6ONLY = 26;
+
     private final NetworkStats stats;
     private final EventLoopGroup loops;
     private final List<Channel> channels = new ArrayList<>();
@@ -173,13 +184,8 @@ public final class Listener implements AutoCloseable {
         return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     }
 
-    /** Prepares to listen, with event loops made with {@link #newIo}. */
+    /** Prepares for {@link #bind(ServerBootstrap, String, int)}, with event loops made with {@link #newIo}. */
     public static ServerBootstrap bootstrap(EventLoopGroup loops) {
-        return withoutChannel(loops)
-                .channel(Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class);
-    }
-
-    private static ServerBootstrap withoutChannel(EventLoopGroup loops) {
         return new ServerBootstrap()
                 .group(loops)
                 // With epoll, Netty would accept one connection in each round of a loop, however long the rounds are.
@@ -190,13 +196,32 @@ public final class Listener implements AutoCloseable {
                                 .maxMessagesPerRead(MAX_ACCEPTS));
     }
 
-    /** Listens on an address. */
+    /**
+     * The addresses that need sockets of their own. Without epoll, Java can't keep the socket of {@code ::} from taking
+     * all IPv4 addresses too.
+     */
+    public static List<String> separate(List<String> addresses) {
+        return !Epoll.isAvailable() && addresses.contains("::") ? List.of("::") : addresses;
+    }
+
+    /** Listens on an address. As in Redis, and unlike Java's default, a wildcard covers only its own version of IP. */
+    public static ChannelFuture bind(ServerBootstrap bootstrap, InetSocketAddress local) {
+        boolean isIpv6 = local.getAddress() instanceof Inet6Address;
+        SocketProtocolFamily family = isIpv6 ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET;
+        ChannelFactory<ServerChannel> sockets = () -> Epoll.isAvailable()
+                ? new EpollServerSocketChannel(family)
+                : new NioServerSocketChannel(SelectorProvider.provider(), family);
+        ServerBootstrap own = bootstrap.clone().channelFactory(sockets);
+        if (isIpv6 && Epoll.isAvailable()) {
+            own.option(new IntegerUnixChannelOption("IPV6_V6ONLY", IPPROTO_IPV6, IPV6_V6ONLY), 1);
+        }
+        return own.bind(local);
+    }
+
+    /** As the other method, and waits for the result. */
     public static Channel bind(ServerBootstrap bootstrap, String address, int port) throws IOException {
         try {
-            return bootstrap
-                    .bind(new InetSocketAddress(address, port))
-                    .syncUninterruptibly()
-                    .channel();
+            return bind(bootstrap, new InetSocketAddress(address, port)).syncUninterruptibly().channel();
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) { // syncUninterruptibly throws the checked cause of a failed bind
@@ -228,13 +253,13 @@ public final class Listener implements AutoCloseable {
                             : channel -> accept(channel, service));
         }
         if (unixSocket != null) {
-            channels.add(unixSocket.bind(accepting(withoutChannel(loops), this::accept)));
+            channels.add(unixSocket.bind(accepting(bootstrap(loops), this::accept)));
         }
     }
 
     private void bind(int port, Consumer<Channel> accept) throws IOException {
         ServerBootstrap bootstrap = accepting(bootstrap(loops), accept).option(ChannelOption.SO_REUSEADDR, true);
-        for (String address : settings.bindAddresses()) {
+        for (String address : separate(settings.bindAddresses())) {
             channels.add(bind(bootstrap, address, port));
         }
     }

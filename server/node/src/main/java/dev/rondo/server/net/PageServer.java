@@ -106,7 +106,7 @@ public final class PageServer implements AutoCloseable {
                 accept(channel);
             }
         });
-        for (String address : addresses) {
+        for (String address : Listener.separate(addresses)) {
             Listener.bind(bootstrap, address, port);
         }
     }

@@ -1,5 +1,8 @@
 package dev.rondo.server.net;
 
+import java.nio.channels.SocketChannel;
+import java.net.StandardProtocolFamily;
+import java.net.Inet4Address;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,7 +21,10 @@ public final class PortProbe {
      * @throws IOException if the port is taken, or if this machine does not have the address
      */
     public static void check(InetSocketAddress address) throws IOException {
-        try (Socket probe = new Socket()) {
+        // Java's default socket would take 0.0.0.0 for all IPv6 addresses too.
+        try (Socket probe = address.getAddress() instanceof Inet4Address
+                ? SocketChannel.open(StandardProtocolFamily.INET).socket()
+                : new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(address);
         }

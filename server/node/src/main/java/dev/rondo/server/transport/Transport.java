@@ -1,5 +1,6 @@
 package dev.rondo.server.transport;
 
+import io.netty.bootstrap.ServerBootstrap;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
@@ -110,10 +111,10 @@ public final class Transport implements AutoCloseable {
         if (address.isUnresolved()) {
             throw new IOException("the bus address " + address.getHostString() + " cannot be resolved");
         }
-        ChannelFuture bound = Listener.bootstrap(acceptLoop)
+        ServerBootstrap bootstrap = Listener.bootstrap(acceptLoop)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new Acceptor(security, this::decide, stats))
-                .bind(address)
+                .childHandler(new Acceptor(security, this::decide, stats));
+ ChannelFuture bound = Listener.bind(bootstrap, address)
                 .awaitUninterruptibly();
         if (!bound.isSuccess()) {
             String port = "transport port " + address.getPort() + " (bus port "

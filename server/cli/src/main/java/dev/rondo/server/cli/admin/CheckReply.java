@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.admin;
 
+import dev.rondo.membership.HostPort;
 import static dev.rondo.server.cli.admin.Replies.field;
 import static dev.rondo.server.cli.admin.Replies.list;
 
@@ -27,7 +28,7 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
         }
 
         boolean hasName(String name) {
-            return address.equals(name) || id.startsWith(name);
+            return address.equals(HostPort.withoutBrackets(name)) || id.startsWith(name);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.admin;
 
+import dev.rondo.membership.HostPort;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.tls.ClientTls;
 import java.io.IOException;
@@ -57,12 +58,13 @@ final class Session implements AutoCloseable {
     }
 
     private RespClient connect(String node, boolean isLocal) throws IOException {
-        int colon = node.lastIndexOf(':');
-        int port = colon < 1 ? -1 : port(node.substring(colon + 1));
-        if (port < 0) {
-            throw new IOException("--node " + node + " is not HOST:PORT");
+        HostPort to;
+        try {
+            to = HostPort.parse(node);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("--node " + node + " is not HOST:PORT", e);
         }
-        RespClient opened = RespClient.connect(node.substring(0, colon), port, TIMEOUT_MS, tls);
+        RespClient opened = RespClient.connect(to.host(), to.port(), TIMEOUT_MS, tls);
         try {
             if (isLocal) {
                 stayLocal(opened);
@@ -104,14 +106,6 @@ final class Session implements AutoCloseable {
         return id.isEmpty() ? String.valueOf(command("CLUSTER", "MYID")) : id;
     }
 
-    private static int port(String text) {
-        try {
-            int port = Integer.parseInt(text);
-            return port > 0 && port < 1 << 16 ? port : -1;
-        } catch (NumberFormatException e) {
-            return -1;
-        }
-    }
 
     @Override
     public void close() {

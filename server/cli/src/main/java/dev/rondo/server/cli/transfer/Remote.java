@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.membership.HostPort;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.RespLink;
 import dev.rondo.server.cli.support.TlsOptions;
@@ -71,12 +72,13 @@ record Remote(HostAndPort address, @Nullable String user, @Nullable String passw
         Remote read(ParseResult options) throws IOException {
             String text = options.matchedOptionValue(address, DEFAULT_ADDRESS);
             try {
+                HostPort parsed = HostPort.parse(text);
                 return new Remote(
-                        HostAndPort.from(text),
+                        new HostAndPort(parsed.host(), parsed.port()),
                         options.matchedOptionValue(prefix + "user", null),
                         options.matchedOptionValue(prefix + "password", System.getenv(variable)),
                         new TlsOptions(prefix).read(options));
-            } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            } catch (IllegalArgumentException e) {
                 throw new IOException(address + " " + text + " is not HOST:PORT", e);
             }
         }

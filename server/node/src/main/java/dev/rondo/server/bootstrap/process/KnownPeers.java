@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.process;
 
+import dev.rondo.membership.HostPort;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.config.StartException;
@@ -96,9 +97,8 @@ public final class KnownPeers {
     }
 
     private static boolean isResolved(String address) {
-        int colon = address.lastIndexOf(':');
-        return !new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))
-                .isUnresolved();
+        HostPort peer = HostPort.parse(address);
+        return !new InetSocketAddress(peer.host(), peer.port()).isUnresolved();
     }
 
     /**

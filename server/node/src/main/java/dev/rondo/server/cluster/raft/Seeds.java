@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft;
 
+import dev.rondo.membership.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -42,9 +43,8 @@ final class Seeds {
     }
 
     private static InetSocketAddress parse(String address) {
-        int colon = address.lastIndexOf(':');
-        return InetSocketAddress.createUnresolved(
-                address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
+        HostPort seed = HostPort.parse(address);
+        return InetSocketAddress.createUnresolved(seed.host(), seed.port());
     }
 
     /** The address as it is, and with each IP address of its host. */

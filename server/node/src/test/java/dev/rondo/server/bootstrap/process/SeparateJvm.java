@@ -24,7 +24,7 @@ public final class SeparateJvm {
     public static String outputOf(Class<?> program, int exitCode, String classPath, Path folder, String... jvmOptions)
             throws IOException, InterruptedException {
         Path output = folder.resolve("output");
-        List<String> arguments = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-Djava.net.preferIPv4Stack=true"));
+        List<String> arguments = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1"));
         arguments.addAll(List.of(jvmOptions));
         arguments.addAll(List.of("-cp", classPath, program.getName()));
         Process process = java(arguments).redirectOutput(output.toFile()).start();

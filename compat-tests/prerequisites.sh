@@ -4,7 +4,7 @@
 # A test that needs such a program has a tag. The function prepare_TAG finds or installs the program. If it can't, it
 # sets $missing to what is not tested, and to the remedy.
 
-optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm'
+optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm ipv6'
 
 # Installs packages of the system, without starting any service of theirs.
 install_script='
@@ -178,6 +178,10 @@ prepare_helm() {
     PATH=$PATH:$root/target/helm/bin
     has_programs helm || install_in_target helm kubernetes-helm
     has_programs helm || missing="The Helm chart. Install Helm, 3 or newer, or micromamba."
+}
+
+prepare_ipv6() {
+    grep -qs '^0*1 ' /proc/net/if_inet6 || missing="IPv6. This machine lacks the address ::1."
 }
 
 # For tools that can't do without: require TAG...

@@ -1,7 +1,7 @@
 package dev.rondo.membership.group;
 
-import dev.rondo.membership.HostPort;
 import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.HostPort;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.TablePlanner;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;

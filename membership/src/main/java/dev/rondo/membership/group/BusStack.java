@@ -1,7 +1,6 @@
 package dev.rondo.membership.group;
 
 import dev.rondo.membership.HostPort;
-import java.util.stream.Collectors;
 import dev.rondo.membership.group.protocol.HeartbeatDetection;
 import dev.rondo.membership.group.protocol.SplitDetection;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jgroups.Global;
 import org.jgroups.JChannel;
 import org.jgroups.conf.ProtocolConfiguration;

@@ -1,22 +1,15 @@
 package dev.rondo.server;
 
-import dev.rondo.server.keyspace.KeySlot;
-import static dev.rondo.server.RestartingNodes.eventually;
 import static dev.rondo.server.GatewayCluster.expectError;
+import static dev.rondo.server.RestartingNodes.eventually;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.toy.TapeType;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.rondo.server.keyspace.KeySlot;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -51,7 +44,8 @@ class AwkwardWritesTest {
     @ValueSource(strings = {"commit-mode async", "commit-mode raft", "cluster-enabled no"})
     @Tag("slow")
     void aReplicaReplaysThem(String form) throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(hooks, 2, form, "cluster-databases 2", "enable-debug-command yes");
+        try (LocalCluster cluster =
+                        LocalCluster.start(hooks, 2, form, "cluster-databases 2", "enable-debug-command yes");
                 CapturedLog log = new CapturedLog();
                 WireClient client = WireClient.to(lastingPrimary(cluster).port());
                 WireClient user = WireClient.to(lastingPrimary(cluster).port())) {
@@ -65,7 +59,9 @@ class AwkwardWritesTest {
                 }
             }
             checkGates(client);
-            assertEquals(List.of(), log.lines().stream().filter(line -> line.contains(" fails")).toList());
+            assertEquals(
+                    List.of(),
+                    log.lines().stream().filter(line -> line.contains(" fails")).toList());
         }
     }
 
@@ -85,7 +81,10 @@ class AwkwardWritesTest {
 
     private void write(WireClient client, WireClient user) {
         run(client, "DEBUG SET-ACTIVE-EXPIRE 0");
-        run(client, "HSETEX {t}h PX 1 FIELDS 300" + IntStream.range(0, 300).mapToObj(i -> " f" + i + " v").collect(joining()));
+        run(
+                client,
+                "HSETEX {t}h PX 1 FIELDS 300"
+                        + IntStream.range(0, 300).mapToObj(i -> " f" + i + " v").collect(joining()));
         aheadMs.addAndGet(3);
         run(client, "RENAME {t}h {t}renamed");
 
@@ -101,7 +100,8 @@ class AwkwardWritesTest {
 
     private static void checkGates(WireClient client) {
         run(client, "CLIENT PAUSE 600000 WRITE");
-        assertEquals("texts", client.call("EVAL", "#!lua flags=no-writes\nreturn redis.call('GET', KEYS[1])", "1", "{t}k"));
+        assertEquals(
+                "texts", client.call("EVAL", "#!lua flags=no-writes\nreturn redis.call('GET', KEYS[1])", "1", "{t}k"));
         run(client, "CLIENT UNPAUSE; CONFIG SET min-replicas-to-write 2");
         expectError("NOREPLICAS", client.call("FLUSHALL"));
         assertEquals("texts", client.call("GET", "{t}k"));

@@ -1,12 +1,10 @@
 package dev.rondo.server;
 
 import static dev.rondo.server.RestartingNodes.eventually;
-import static dev.rondo.server.GatewayCluster.expectError;
-import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.toy.TapeType;
@@ -16,9 +14,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,11 +120,14 @@ class FailedEffectsTest {
             nodes.route(0, "TAPE.THROW", "k", "2");
 
             awaitSum(nodes, replica, 3);
-            eventually(() -> nodes.ask(replica, "INFO", "persistence").toString().contains("aof_rewrites:1")
+            eventually(() -> nodes.ask(replica, "INFO", "persistence")
+                            .toString()
+                            .contains("aof_rewrites:1")
                     && nodes.ask(replica, "INFO", "persistence").toString().contains("aof_rewrite_in_progress:0"));
             nodes.route(0, "TAPE.ADD", "k", "4");
             awaitSum(nodes, replica, 7);
-            eventually(() -> nodes.ask(replica, "INFO", "persistence").toString().contains("aof_buffer_length:0"));
+            eventually(
+                    () -> nodes.ask(replica, "INFO", "persistence").toString().contains("aof_buffer_length:0"));
             assertTrue(nodes.ask(replica, "INFO", "all").toString().contains("cluster_failed_effects:1\r"));
 
             nodes.killAll();

@@ -1,13 +1,12 @@
 package dev.rondo.compat.differential;
 
-import dev.rondo.server.config.Config;
-import dev.rondo.server.bootstrap.TestHooks;
-import java.util.ArrayList;
 import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoGroup;
-import dev.rondo.compat.testkit.RondoNodes;
+import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
@@ -116,7 +115,8 @@ public final class DifferentialRun implements Callable<Integer> {
         return chosen;
     }
 
-    private DifferentialTester.Result compare(List<CommandFamily> chosen, Differences meant) throws ConfigException, StartException {
+    private DifferentialTester.Result compare(List<CommandFamily> chosen, Differences meant)
+            throws ConfigException, StartException {
         if (disk) {
             return new DiskTester(meant, chosen).run(seed, commands, maxDifferences);
         }
@@ -135,7 +135,8 @@ public final class DifferentialRun implements Callable<Integer> {
         }
     }
 
-    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen, Differences meant) throws ConfigException, StartException {
+    private DifferentialTester.Result comparePlain(List<CommandFamily> chosen, Differences meant)
+            throws ConfigException, StartException {
         if (candidatePort != 0) {
             return comparePlain(chosen, meant, candidatePort);
         }

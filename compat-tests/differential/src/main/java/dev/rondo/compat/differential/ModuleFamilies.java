@@ -90,7 +90,7 @@ final class ModuleFamilies {
                 option("TIGHTENING", FRACTION),
                 word("NONSCALING"));
         return family("bloom")
-.command(1, "EVAL", COPY_CHUNKS, word("2"), key(), key(), word("BF"))
+                .command(1, "EVAL", COPY_CHUNKS, word("2"), key(), key(), word("BF"))
                 .command(4, "BF.RESERVE", key(), FRACTION, SIZE, optionally(40, word("NONSCALING")))
                 .command(4, "BF.ADD", key(), value())
                 .command(6, "BF.MADD", key(), ITEMS)

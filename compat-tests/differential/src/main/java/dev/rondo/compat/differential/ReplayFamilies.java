@@ -1,6 +1,5 @@
 package dev.rondo.compat.differential;
 
-import static dev.rondo.compat.differential.Args.optionsInAnyOrder;
 import static dev.rondo.compat.differential.Args.anyOf;
 import static dev.rondo.compat.differential.Args.drawn;
 import static dev.rondo.compat.differential.Args.integer;
@@ -8,6 +7,7 @@ import static dev.rondo.compat.differential.Args.key;
 import static dev.rondo.compat.differential.Args.oneWordOf;
 import static dev.rondo.compat.differential.Args.option;
 import static dev.rondo.compat.differential.Args.optionally;
+import static dev.rondo.compat.differential.Args.optionsInAnyOrder;
 import static dev.rondo.compat.differential.Args.repeated;
 import static dev.rondo.compat.differential.Args.value;
 import static dev.rondo.compat.differential.Args.word;
@@ -66,7 +66,15 @@ final class ReplayFamilies {
                 .command(2, "HSETEX", key(), option("PX", soon), word("FIELDS"), manyFields)
                 .command(3, "RENAME", key(), key())
                 .command(2, "COPY", key(), key(), word("REPLACE"))
-                .command(4, "EVAL", drawn(draw -> DUMP_AND_RESTORE), word("2"), key(), key(), oneWordOf("RESTORE", "RESTORE-ASKING"), oneWordOf("0", "0", "9"))
+                .command(
+                        4,
+                        "EVAL",
+                        drawn(draw -> DUMP_AND_RESTORE),
+                        word("2"),
+                        key(),
+                        key(),
+                        oneWordOf("RESTORE", "RESTORE-ASKING"),
+                        oneWordOf("0", "0", "9"))
                 .command(2, "MOVE", key(), oneWordOf("0", "1"))
                 .command(4, "DEL", repeated(1, 3, key()));
     }
@@ -97,17 +105,55 @@ final class ReplayFamilies {
                 .command(4, "XGROUP SETID", key(), group, start, read)
                 .command(3, "XGROUP", oneWordOf("CREATECONSUMER", "DELCONSUMER"), key(), group, name)
                 .command(1, "XGROUP DESTROY", key(), group)
-                .command(20, "XREADGROUP GROUP", group, name, readOptions, word("STREAMS"), key(), oneWordOf(">", ">", "0"))
-                .command(3, "XREADGROUP GROUP", group, name, readOptions, word("STREAMS"), key(), key(), word(">"), word(">"))
+                .command(
+                        20,
+                        "XREADGROUP GROUP",
+                        group,
+                        name,
+                        readOptions,
+                        word("STREAMS"),
+                        key(),
+                        oneWordOf(">", ">", "0"))
+                .command(
+                        3,
+                        "XREADGROUP GROUP",
+                        group,
+                        name,
+                        readOptions,
+                        word("STREAMS"),
+                        key(),
+                        key(),
+                        word(">"),
+                        word(">"))
                 .command(10, "XCLAIM", key(), group, name, few, repeated(1, 4, id), claimOptions)
-                .command(6, "XAUTOCLAIM", key(), group, name, few, start, optionsInAnyOrder(option("COUNT", few), word("JUSTID")))
-                .command(6, "XNACK", key(), group, oneWordOf("SILENT", "FAIL", "FATAL"), ids, optionsInAnyOrder(retries, word("FORCE")))
+                .command(
+                        6,
+                        "XAUTOCLAIM",
+                        key(),
+                        group,
+                        name,
+                        few,
+                        start,
+                        optionsInAnyOrder(option("COUNT", few), word("JUSTID")))
+                .command(
+                        6,
+                        "XNACK",
+                        key(),
+                        group,
+                        oneWordOf("SILENT", "FAIL", "FATAL"),
+                        ids,
+                        optionsInAnyOrder(retries, word("FORCE")))
                 .command(3, "XACK", key(), group, id)
                 .command(3, "XACKDEL", key(), group, references, ids)
                 .command(3, "XDELEX", key(), references, ids)
                 .command(3, "XDEL", key(), id)
                 .command(4, "XTRIM", key(), trim, references)
-                .command(4, "XSETID", key(), id, optionsInAnyOrder(option("ENTRIESADDED", integer()), option("MAXDELETEDID", id)))
+                .command(
+                        4,
+                        "XSETID",
+                        key(),
+                        id,
+                        optionsInAnyOrder(option("ENTRIESADDED", integer()), option("MAXDELETEDID", id)))
                 .command(3, "XIDMPRECORD", key(), name, few, id)
                 .command(2, "XCFGSET", key(), oneWordOf("IDMP-DURATION", "IDMP-MAXSIZE"), few)
                 .command(2, "XINFO STREAM", key(), word("FULL"))

@@ -1,25 +1,21 @@
 package dev.rondo.compat.differential;
 
-import java.util.stream.IntStream;
-import java.util.Collections;
-import java.util.regex.Pattern;
-import dev.rondo.compat.testkit.RondoNodes;
-import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -31,7 +27,20 @@ final class ReplayTester implements AutoCloseable {
     private static final int MAX_PIPELINE = 8;
     private static final int MAX_SHOWN_CHARS = 200;
     private static final int EXTREME_PERCENT = 6;
-    private static final List<String> EXTREMES = List.of("0", "-1", "281474976710655", "9007199254740993", "9223372036854775806", "9223372036854775807", "-9223372036854775808", "18446744073709551614", "18446744073709551615", "1.7e308", "-1.7e308", "5e-324");
+    private static final int ONE_LONG_ARGUMENT_IN = 100;
+    private static final List<String> EXTREMES = List.of(
+            "0",
+            "-1",
+            "281474976710655",
+            "9007199254740993",
+            "9223372036854775806",
+            "9223372036854775807",
+            "-9223372036854775808",
+            "18446744073709551614",
+            "18446744073709551615",
+            "1.7e308",
+            "-1.7e308",
+            "5e-324");
     private static final Pattern NUMBER = Pattern.compile("-?[0-9.]+");
     private static final Pattern COMMAND_STATS = Pattern.compile("cmdstat_(.+):calls=(\\d+),.*failed_calls=(\\d+)");
 
@@ -48,7 +57,8 @@ final class ReplayTester implements AutoCloseable {
     /** The write commands of the server that have not succeeded yet. */
     List<String> unreachedWrites() {
         try (Side side = Side.asItIs(server.port())) {
-            List<String> reached = COMMAND_STATS.matcher(side.inspect("INFO", "commandstats").asText())
+            List<String> reached = COMMAND_STATS
+                    .matcher(side.inspect("INFO", "commandstats").asText())
                     .results()
                     .filter(stats -> !stats.group(2).equals(stats.group(3)))
                     .map(stats -> stats.group(1))
@@ -90,11 +100,13 @@ final class ReplayTester implements AutoCloseable {
         CommandFamily second = families.get(random.nextInt(families.size()));
         List<CommandFamily> mix = new ArrayList<>(Collections.nCopies(random.nextBoolean() ? 5 : 50, main));
         mix.addAll(List.of(second, ReplayFamilies.lifetimes(), ReplayFamilies.disturbances()));
-        EpisodeGenerator generator = new EpisodeGenerator(mix, random.nextInt(4) == 0 ? KeyNames.ANY_SLOT : KeyNames.THREE);
+        EpisodeGenerator generator =
+                new EpisodeGenerator(mix, random.nextInt(4) == 0 ? KeyNames.ANY_SLOT : KeyNames.THREE);
         try (Side side = begin(random)) {
             for (int played = 0; played < EPISODE_LENGTH; ) {
                 List<Step> steps = Stream.generate(() -> generator.step(random))
                         .map(step -> random.nextInt(100) < EXTREME_PERCENT ? withExtremeNumber(step, random) : step)
+                        .map(step -> random.nextInt(ONE_LONG_ARGUMENT_IN) == 0 ? withLongEnd(step, random) : step)
                         .limit(random.nextInt(MAX_PIPELINE) + 1)
                         .toList();
                 Optional<String> difference =
@@ -122,9 +134,23 @@ final class ReplayTester implements AutoCloseable {
         return new Step(step.connection(), new Command(args, command.rule()));
     }
 
+    /** Long strings and members have other encodings. */
+    private static Step withLongEnd(Step step, SplittableRandom random) {
+        List<String> args = new ArrayList<>(step.command().args());
+        args.set(args.size() - 1, "x".repeat(5 << random.nextInt(6, 15)));
+        return step.command().name().matches(".*(SET|ADD|PUSH|APPEND|INSERT).*")
+                ? new Step(step.connection(), new Command(args, step.command().rule()))
+                : step;
+    }
+
     private Side begin(SplittableRandom random) {
         Side side = Side.emptied(server.port(), false);
-        ReplayFamilies.SETTINGS.forEach((name, values) -> succeed(side, "CONFIG", "SET", name, name.equals("maxmemory") ? "0" : values.get(random.nextInt(values.size()))));
+        ReplayFamilies.SETTINGS.forEach((name, values) -> succeed(
+                side,
+                "CONFIG",
+                "SET",
+                name,
+                name.equals("maxmemory") ? "0" : values.get(random.nextInt(values.size()))));
         succeed(side, "ACL", "SETUSER", ReplayFamilies.USER, "on", "nopass", "allkeys", "allchannels", "+@all");
         for (int i = 0; i < Step.CONNECTIONS; i++) {
             side.client(i).command("AUTH", ReplayFamilies.USER, "any");

@@ -2,8 +2,6 @@ package dev.rondo.compat.differential;
 
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
-import dev.rondo.compat.testkit.resp.Reply;
-import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
@@ -11,13 +9,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /** A single server in this JVM, which a {@link ShadowKeyspace} follows. */
 final class ShadowedServer implements AutoCloseable {

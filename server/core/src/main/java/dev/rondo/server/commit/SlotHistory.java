@@ -1,7 +1,7 @@
 package dev.rondo.server.commit;
 
-import java.util.List;
 import dev.rondo.server.keyspace.Slot;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**

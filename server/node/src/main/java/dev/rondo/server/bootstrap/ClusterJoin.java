@@ -1,7 +1,5 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
@@ -10,6 +8,8 @@ import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;

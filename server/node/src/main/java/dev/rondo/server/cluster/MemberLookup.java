@@ -24,8 +24,9 @@ public final class MemberLookup {
 
     public Member find(String name) {
         Map<NodeId, Member> known = all();
-        List<Member> meant =
-                known.values().stream().filter(member -> isMeant(member, HostPort.withoutBrackets(name))).toList();
+        List<Member> meant = known.values().stream()
+                .filter(member -> isMeant(member, HostPort.withoutBrackets(name)))
+                .toList();
         if (meant.isEmpty()) {
             throw new CommandException("ERR Unknown node " + name);
         }

@@ -1,7 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.persistence.aof.file.AofCommand;
-import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
@@ -9,6 +7,8 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.aof.LostKeys;
+import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.snapshot.LoadException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.FunctionLibraries.Restoring;
@@ -129,7 +129,8 @@ public final class AofReplayer implements Storage.Replay {
         }
     }
 
-    private void runOnKeys(AofCommand logged, Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
+    private void runOnKeys(
+            AofCommand logged, Keyspace keyspace, @Nullable CommandSpec spec, byte[][] arguments, long nowMs)
             throws LoadException {
         byte[][] keys = spec == null || !spec.hasKeys() ? null : spec.keys(arguments);
         if (spec == null || keys == null || spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {

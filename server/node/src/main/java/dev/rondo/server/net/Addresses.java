@@ -1,8 +1,8 @@
 package dev.rondo.server.net;
 
-import io.netty.util.NetUtil;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;

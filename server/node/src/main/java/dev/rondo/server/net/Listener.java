@@ -1,12 +1,5 @@
 package dev.rondo.server.net;
 
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.unix.IntegerUnixChannelOption;
-import java.nio.channels.spi.SelectorProvider;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.socket.SocketProtocolFamily;
-import java.net.Inet6Address;
 import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -15,6 +8,8 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
+import io.netty.channel.ChannelFactory;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -24,6 +19,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.ServerChannel;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
@@ -31,10 +27,14 @@ import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketProtocolFamily;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.unix.IntegerUnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.net.Inet6Address;
 import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -221,7 +221,9 @@ public final class Listener implements AutoCloseable {
     /** As the other method, and waits for the result. */
     public static Channel bind(ServerBootstrap bootstrap, String address, int port) throws IOException {
         try {
-            return bind(bootstrap, new InetSocketAddress(address, port)).syncUninterruptibly().channel();
+            return bind(bootstrap, new InetSocketAddress(address, port))
+                    .syncUninterruptibly()
+                    .channel();
         } catch (RuntimeException e) {
             throw e;
         } catch (Exception e) { // syncUninterruptibly throws the checked cause of a failed bind

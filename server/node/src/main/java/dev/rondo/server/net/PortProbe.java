@@ -1,12 +1,12 @@
 package dev.rondo.server.net;
 
-import java.nio.channels.SocketChannel;
-import java.net.StandardProtocolFamily;
-import java.net.Inet4Address;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
 
 /**
  * Checks whether a server could listen on a port. The check itself does not listen: a client that waits for the server

@@ -1,10 +1,9 @@
 package dev.rondo.server.persistence;
 
-import dev.rondo.server.commit.Effects;
-import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
@@ -16,6 +15,7 @@ import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.aof.AofCommits;
 import dev.rondo.server.persistence.aof.AofJournal;
 import dev.rondo.server.persistence.aof.AofSlotLoader;
+import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.persistence.aof.SlotReplay;
 import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.aof.file.AofEnd;

@@ -1,6 +1,5 @@
 package dev.rondo.server.transport;
 
-import io.netty.bootstrap.ServerBootstrap;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
@@ -14,6 +13,7 @@ import dev.rondo.server.proto.TransportProtos.RelayHeader;
 import dev.rondo.server.transport.Acceptor.Accept;
 import dev.rondo.server.transport.Acceptor.Decision;
 import dev.rondo.server.transport.Acceptor.Refuse;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -114,8 +114,7 @@ public final class Transport implements AutoCloseable {
         ServerBootstrap bootstrap = Listener.bootstrap(acceptLoop)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new Acceptor(security, this::decide, stats));
- ChannelFuture bound = Listener.bind(bootstrap, address)
-                .awaitUninterruptibly();
+        ChannelFuture bound = Listener.bind(bootstrap, address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             String port = "transport port " + address.getPort() + " (bus port "
                     + (address.getPort() - BusConfig.TRANSPORT_PORT_OFFSET) + " + " + BusConfig.TRANSPORT_PORT_OFFSET

@@ -1,7 +1,5 @@
 package dev.rondo.server.cluster;
 
-import java.util.Locale;
-import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
@@ -13,10 +11,12 @@ import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.aof.file.AofUnit;
 import dev.rondo.server.persistence.aof.file.SlotAnnotation;
 import dev.rondo.server.persistence.snapshot.BaseListener;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 /** The AOF of a simulated node. Everything is safe as soon as it is appended. */
@@ -80,7 +80,8 @@ public final class SimulatedDisk implements AofJournal.Target {
     private static final class Commands implements SlotReplay {
         @Override
         public CommandSpec specOf(byte[][] command) {
-            return CommandSpec.command(Ascii.string(command[0]).toLowerCase(Locale.ROOT), -2).keys(1, 1, 1, "RW");
+            return CommandSpec.command(Ascii.string(command[0]).toLowerCase(Locale.ROOT), -2)
+                    .keys(1, 1, 1, "RW");
         }
 
         @Override

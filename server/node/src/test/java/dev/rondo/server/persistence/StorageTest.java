@@ -1,7 +1,5 @@
 package dev.rondo.server.persistence;
 
-import dev.rondo.server.persistence.aof.file.AofCommand;
-import dev.rondo.server.persistence.aof.LostKeys;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +9,8 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.aof.AofCommitsTest;
+import dev.rondo.server.persistence.aof.LostKeys;
+import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.types.BuiltIns;
 import java.nio.file.Files;
 import java.nio.file.Path;

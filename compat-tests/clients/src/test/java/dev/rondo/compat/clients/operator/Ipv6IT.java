@@ -2,17 +2,12 @@ package dev.rondo.compat.clients.operator;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.net.InetSocketAddress;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,11 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes and tools that the launcher starts, on the loopback address of IPv6. */
-@EnabledIf(value = "hasIpv6", disabledReason = "this machine has no address ::1")
+@Tag("ipv6")
 class Ipv6IT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -33,10 +27,6 @@ class Ipv6IT {
 
     @TempDir
     private Path folder;
-
-    static boolean hasIpv6() throws IOException {
-        return NetworkInterface.getByInetAddress(InetAddress.getByName("::1")) != null;
-    }
 
     @AfterEach
     void stop() {
@@ -50,7 +40,9 @@ class Ipv6IT {
 
         assertTrue(first.ask("CLIENT", "INFO").asText().contains(" laddr=[::1]:" + first.port() + " "));
         assertTrue(first.ask("CLUSTER", "NODES").asText().contains(" ::1:" + ports.get(1) + "@"));
-        assertTrue(nodes.stream().map(node -> node.ask("GET", "k")).anyMatch(reply -> reply.isError() && reply.asText().matches("MOVED 7629 ::1:\\d+")));
+        assertTrue(nodes.stream()
+                .map(node -> node.ask("GET", "k"))
+                .anyMatch(reply -> reply.isError() && reply.asText().matches("MOVED 7629 ::1:\\d+")));
         assertEquals("OK", askExtraPort("SET", "k", "v"));
     }
 
@@ -84,14 +76,28 @@ class Ipv6IT {
         for (int port : ports) {
             Path dir = RondoNodes.newFolder();
             List<String> command = new ArrayList<>(RondoNodes.commandLineOfLauncherWithoutC2());
-            command.addAll(List.of("--bind", "::1", "--port", "" + port, "--dir", dir.resolve("data").toString()));
-            command.addAll(List.of(extraPort, "" + RondoNodes.gatewayPort(port), "--rebalance-slots", "16384", "--enable-debug-command", "yes", "--join"));
+            command.addAll(List.of(
+                    "--bind",
+                    "::1",
+                    "--port",
+                    "" + port,
+                    "--dir",
+                    dir.resolve("data").toString()));
+            command.addAll(List.of(
+                    extraPort,
+                    "" + RondoNodes.gatewayPort(port),
+                    "--rebalance-slots",
+                    "16384",
+                    "--enable-debug-command",
+                    "yes",
+                    "--join"));
             ports.forEach(each -> command.add("[::1]:" + RondoNodes.busPort(each)));
             command.addAll(List.of(directives));
             nodes.add(new ServerProcess("rondo", "::1", port, dir, command).launch());
         }
         nodes.forEach(ServerProcess::awaitPong);
-        await().atMost(PATIENCE).until(() -> nodes.get(0).ask("RONDO", "NODES").toString().contains("::1:" + ports.get(1)));
+        await().atMost(PATIENCE)
+                .until(() -> nodes.get(0).ask("RONDO", "NODES").toString().contains("::1:" + ports.get(1)));
         tool("admin", "--node", address(0), "check", "--wait", "60");
     }
 

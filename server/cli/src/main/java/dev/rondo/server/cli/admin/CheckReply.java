@@ -1,9 +1,9 @@
 package dev.rondo.server.cli.admin;
 
-import dev.rondo.membership.HostPort;
 import static dev.rondo.server.cli.admin.Replies.field;
 import static dev.rondo.server.cli.admin.Replies.list;
 
+import dev.rondo.membership.HostPort;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

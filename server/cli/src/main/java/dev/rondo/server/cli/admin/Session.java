@@ -106,7 +106,6 @@ final class Session implements AutoCloseable {
         return id.isEmpty() ? String.valueOf(command("CLUSTER", "MYID")) : id;
     }
 
-
     @Override
     public void close() {
         if (client != null) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.persistence.aof;
 
-import java.util.stream.Collectors;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.SlotHistory;
@@ -19,6 +18,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +42,8 @@ public final class AofSlotLoader implements LoadedContent {
         this.keyspace = keyspace;
         this.history = history;
         this.replay = replay;
-        this.lost = new LostKeys(name -> keyspace.slotOfStored(stored(name)).remove(stored(name), AofJournal.NOBODY_DELETED));
+        this.lost = new LostKeys(
+                name -> keyspace.slotOfStored(stored(name)).remove(stored(name), AofJournal.NOBODY_DELETED));
     }
 
     @Override
@@ -126,8 +127,8 @@ public final class AofSlotLoader implements LoadedContent {
         byte[][] command = logged.arguments();
         CommandSpec spec = replay.specOf(command);
         if (spec == null) {
-            throw new IOException(
-                    "at offset " + logged.offset() + " the log contains the unknown command " + Ascii.string(command[0]));
+            throw new IOException("at offset " + logged.offset() + " the log contains the unknown command "
+                    + Ascii.string(command[0]));
         }
         if (!lost.admits(database, spec, command)
                 || replay.apply(slot, version, nowMs, DatabaseEffects.of(database, command))) {

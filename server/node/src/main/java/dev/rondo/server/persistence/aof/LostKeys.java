@@ -1,11 +1,11 @@
 package dev.rondo.server.persistence.aof;
 
-import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.config.ConfigLine;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.command.Arguments;
-import dev.rondo.server.command.KeySpec;
-import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
@@ -40,7 +40,8 @@ public final class LostKeys {
         public void report() {
             log.error(
                     "The key {} of database {} is not loaded, because an effect in the append-only log has failed",
-                    ConfigLine.quotedWord(Ascii.string(Arrays.copyOf(key.bytes(), Math.min(key.bytes().length, MAX_SHOWN_BYTES)))),
+                    ConfigLine.quotedWord(
+                            Ascii.string(Arrays.copyOf(key.bytes(), Math.min(key.bytes().length, MAX_SHOWN_BYTES)))),
                     database);
         }
     }

@@ -1,9 +1,9 @@
 package dev.rondo.server.persistence.aof;
 
-import org.jspecify.annotations.Nullable;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.snapshot.LoadException;
+import org.jspecify.annotations.Nullable;
 
 /** Applies what a cluster node has kept besides the keys of its snapshot. Used by one thread. */
 public interface SlotReplay {

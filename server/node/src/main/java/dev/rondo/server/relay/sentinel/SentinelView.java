@@ -90,7 +90,8 @@ record SentinelView(
     Map<String, Object> describeReplica(GroupMember replica) {
         Member member = replica.member();
         int port = RoleCommands.readPort(member);
-        Map<String, Object> fields = describe(new HostPort(member.host(), port).withBrackets(), member, port, "slave", isReadable(replica));
+        Map<String, Object> fields =
+                describe(new HostPort(member.host(), port).withBrackets(), member, port, "slave", isReadable(replica));
         addRole(fields, "slave");
         fields.put("master-link-down-time", 0);
         fields.put("master-link-status", isPrimaryUp && isReadable(replica) ? "ok" : "err");
@@ -203,7 +204,10 @@ record SentinelView(
         for (GroupMember each : replicas()) {
             String host = each.member().host();
             int port = RoleCommands.readPort(each.member());
-            instances.merge(new Instance("slave", new HostPort(host, port).withBrackets(), host, port), isReadable(each), Boolean::logicalOr);
+            instances.merge(
+                    new Instance("slave", new HostPort(host, port).withBrackets(), host, port),
+                    isReadable(each),
+                    Boolean::logicalOr);
         }
         for (GroupMember each : otherSentinels()) {
             Member member = each.member();

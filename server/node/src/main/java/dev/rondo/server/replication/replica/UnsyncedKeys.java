@@ -26,8 +26,8 @@ final class UnsyncedKeys {
     boolean add(Slot slot, byte[] key) {
         Set<Key> keys = bySlot.computeIfAbsent(slot, any -> new HashSet<>());
         if (keys.size() < MAX_MISSING_IN_SLOT || slot.find(key) != null) {
- keys.add(new Key(key));
-}
+            keys.add(new Key(key));
+        }
         return keys.size() <= MAX_IN_SLOT;
     }
 

@@ -1,11 +1,11 @@
 package dev.rondo.server.replication.state;
 
-import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.keyspace.SlotSet;
 import dev.rondo.server.keyspace.SyncBudget;
 import dev.rondo.server.replication.large.ArrivingValue;

@@ -1,6 +1,5 @@
 package dev.rondo.server.persistence.aof;
 
-import dev.rondo.server.persistence.aof.file.AofCommand;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.commit.Effects;
@@ -9,6 +8,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
@@ -27,11 +27,11 @@ public class AofCommitsTest {
 
         @Override
         public List<LostKeys.Name> lostKeys() {
-                return List.of();
-            }
+            return List.of();
+        }
 
-            @Override
-            public void run(AofCommand command, long nowMs) {}
+        @Override
+        public void run(AofCommand command, long nowMs) {}
     };
 
     public static final SnapshotSource NO_SCRIPTS = new SnapshotSource() {

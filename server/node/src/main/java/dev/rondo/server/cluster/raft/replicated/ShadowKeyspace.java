@@ -1,8 +1,5 @@
 package dev.rondo.server.cluster.raft.replicated;
 
-import dev.rondo.server.keyspace.Keyspace;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.BitSet;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.command.CommandSpec;
@@ -13,13 +10,16 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.replication.digest.SlotDigest;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
+import java.util.BitSet;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -104,7 +104,8 @@ public final class ShadowKeyspace {
                 try {
                     check(!effects.isIncomplete(), "a fault has aborted a command");
                     long replayedAtMs = nowMs % 2 == 0 ? nowMs + REPLAY_DELAY_MS : nowMs;
-                    LogRecord.Unit unit = (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, replayedAtMs));
+                    LogRecord.Unit unit =
+                            (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, replayedAtMs));
                     UnitApplier.Damage damage = applier.apply(unit);
                     if (damage != null) {
                         throw new AssertionError(damage.failure());
@@ -116,7 +117,8 @@ public final class ShadowKeyspace {
                     note(e, "the effects: " + text(effects));
                 }
             }
-            if (sweepCreditBytes.addAndGet(SWEPT_BYTES_PER_RECORD) >= server.memory().dataBytes()) {
+            if (sweepCreditBytes.addAndGet(SWEPT_BYTES_PER_RECORD)
+                    >= server.memory().dataBytes()) {
                 sweep();
             }
         }

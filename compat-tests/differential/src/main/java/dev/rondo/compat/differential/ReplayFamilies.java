@@ -79,6 +79,19 @@ final class ReplayFamilies {
                 .command(4, "DEL", repeated(1, 3, key()));
     }
 
+    /** Ranges that Redis leaves undefined: by bytes, in sets with several scores. */
+    static CommandFamily mixedScores() {
+        Arg letter = drawn(draw -> Character.toString('a' + draw.below(26)));
+        Arg end = drawn(draw -> draw.oneOf("[", "(") + Character.toString('a' + draw.below(26)));
+        Arg score = drawn(draw -> draw.oneOf("0", "-0", "0.1", "0.2", "1e308", "inf", "-inf"));
+        Arg options = optionsInAnyOrder(word("REV"), option("LIMIT", word("1"), integer()));
+        return CommandFamily.named("mixed-scores")
+                .command(4, "ZADD", key(), repeated(1, 6, score, letter))
+                .command(2, "ZREMRANGEBYLEX", key(), end, end)
+                .command(2, "ZRANGESTORE", key(), key(), end, end, word("BYLEX"), options)
+                .command(1, "ZUNIONSTORE", key(), word("3"), key(), key(), key(), option("WEIGHTS", score, score, score));
+    }
+
     /** Streams with few ids, groups and consumers, so that most commands succeed. Idle times are milliseconds. */
     static CommandFamily consumerGroups() {
         Arg group = drawn(draw -> draw.oneOf("g", "g", "g", "h"));

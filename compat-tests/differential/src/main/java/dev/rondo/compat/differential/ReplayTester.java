@@ -76,6 +76,7 @@ final class ReplayTester implements AutoCloseable {
         all.add(Redis8AndValkeyFamilies.ofValkey());
         all.add(Families.databases());
         all.add(ReplayFamilies.consumerGroups());
+        all.add(ReplayFamilies.mixedScores());
         all.addAll(ModuleFamilies.all());
         all.removeIf(family -> List.of("acl", "connection").contains(family.name())); // they would end the login
         return all;

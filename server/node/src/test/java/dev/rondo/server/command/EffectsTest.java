@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.encoding.Limits;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -191,7 +192,7 @@ class EffectsTest {
             BZPOPMIN {t}a 0                     |
             ZREMRANGEBYRANK {t}z 0 1            | ZREMRANGEBYRANK {t}z 0 1
             ZREMRANGEBYSCORE {t}z 8 9           |
-            ZREMRANGEBYLEX {t}z - +             | ZREMRANGEBYLEX {t}z - +
+            ZREMRANGEBYLEX {t}z - +             | ZREMRANGEBYRANK {t}z 0 2
             ZRANGESTORE {t}a {t}z 0 1           | ZRANGESTORE {t}a {t}z 0 1
             ZRANGESTORE {t}a {t}z 8 9           |
             ZRANGESTORE {t}b {t}z 8 9           | ZRANGESTORE {t}b {t}z 8 9
@@ -529,5 +530,17 @@ class EffectsTest {
         assertEquals(
                 slot.deletions().deletedAt(key),
                 replica.get(0).slotOf(key).deletions().deletedAt(key));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ZREMRANGEBYLEX {t}m [b [d", "ZRANGESTORE {t}m {t}m [b [d BYLEX", "ZRANGESTORE {t}z {t}m [d [b BYLEX REV LIMIT 1 2"})
+    void aLexicographicRangeOverMixedScoresReplaysInAnotherEncoding(String command) {
+        Limits indexed = new Limits(512, 64, 512, 128, 64, 0, 64, -2, 4096, 100, 3000, 100, 100);
+        for (boolean isPrimaryIndexed : new boolean[] {false, true}) {
+            nodes.primary.limits(isPrimaryIndexed ? indexed : Limits.DEFAULT);
+            nodes.replica.limits(isPrimaryIndexed ? Limits.DEFAULT : indexed);
+            runAll("DEL {t}m; ZADD {t}m 1 z 2 a 3 aa 4 b 5 c 6 d 7 e; " + command);
+            assertSameKeys();
+        }
     }
 }

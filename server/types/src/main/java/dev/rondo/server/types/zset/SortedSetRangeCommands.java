@@ -1,5 +1,7 @@
 package dev.rondo.server.types.zset;
 
+import dev.rondo.server.command.KeyExpiry;
+import dev.rondo.server.resp.Ascii;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
@@ -13,8 +15,15 @@ import dev.rondo.server.keyspace.Entry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that count, return, store and remove ranges of sorted sets by rank, by score or in lexicographic order. */
+/**
+ * Commands that count, return, store and remove ranges of sorted sets by rank, by score or in lexicographic order.
+ *
+ * <p>If the scores differ, a lexicographic range depends on the encoding. So its effect names ranks.
+ */
 public final class SortedSetRangeCommands {
+    private static final byte[] ZREMRANGEBYRANK = Ascii.bytes("ZREMRANGEBYRANK");
+    private static final byte[] ZRANGESTORE = Ascii.bytes("ZRANGESTORE");
+
     /** The type of a range. Null if options of the request select it. */
     private enum By {
         RANK,
@@ -75,7 +84,11 @@ public final class SortedSetRangeCommands {
             SortedSetValue set = SortedSetCommands.valueOf(entry);
             removed = range.count(set);
             if (removed > 0) {
-                set.removeRange(range.first(set), removed);
+                int first = range.first(set);
+                set.removeRange(first, removed);
+                if (range instanceof SortedSetRange.ByLex) {
+                    call.propagate(ZREMRANGEBYRANK, call.argument(1), Ascii.decimal(first), Ascii.decimal(first + removed - 1));
+                }
                 call.changedOrEmptied(entry, EventClass.ZSET, call.spec().name());
             }
         }
@@ -165,7 +178,19 @@ public final class SortedSetRangeCommands {
                 return true;
             });
         }
+        byte[][] effect = query.range instanceof SortedSetRange.ByLex && source != null ? storeByRank(call, source, result) : null;
         store(call, call.argument(1), result, call.spec().name());
+        if (effect != null && call.isDirty()) {
+            call.propagate(effect);
+        }
+    }
+
+    private static byte[][] storeByRank(Call call, SortedSetValue source, SortedSetValue result) {
+        if (result.size() == 0) {
+            return new byte[][] {KeyExpiry.DEL, call.argument(1)};
+        }
+        long first = source.rank(result.at(0).member());
+        return new byte[][] {ZRANGESTORE, call.argument(1), call.argument(2), Ascii.decimal(first), Ascii.decimal(first + result.size() - 1)};
     }
 
     /** Adds a member to a result, or rejects the command for lack of memory. Returns whether the member is new. */

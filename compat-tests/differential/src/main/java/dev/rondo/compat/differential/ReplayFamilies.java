@@ -89,7 +89,15 @@ final class ReplayFamilies {
                 .command(4, "ZADD", key(), repeated(1, 6, score, letter))
                 .command(2, "ZREMRANGEBYLEX", key(), end, end)
                 .command(2, "ZRANGESTORE", key(), key(), end, end, word("BYLEX"), options)
-                .command(1, "ZUNIONSTORE", key(), word("3"), key(), key(), key(), option("WEIGHTS", score, score, score));
+                .command(
+                        1,
+                        "ZUNIONSTORE",
+                        key(),
+                        word("3"),
+                        key(),
+                        key(),
+                        key(),
+                        option("WEIGHTS", score, score, score));
     }
 
     /** Streams with few ids, groups and consumers, so that most commands succeed. Idle times are milliseconds. */

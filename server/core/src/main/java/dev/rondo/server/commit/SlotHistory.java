@@ -20,6 +20,6 @@ public interface SlotHistory {
      */
     void restore(Slot slot, String term);
 
-    /** Notes, also on disk, that the loaded contents lack these stored keys. Follows {@link #restore}, if that is called. */
+    /** Notes, also on disk, that the loaded contents lack these stored keys. Comes after any {@link #restore}. */
     void lose(Slot slot, List<byte[]> keys);
 }

@@ -1,15 +1,12 @@
 package dev.rondo.server.dispatch;
 
-import static java.util.Objects.requireNonNullElse;
-
-import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.KeyAccess;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.jvm.Guard;
@@ -25,9 +22,7 @@ import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.replication.protocol.KeyState;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -45,13 +40,10 @@ public final class Quarantine {
     /** The largest last value that a node keeps. One request must be able to carry it. */
     public static final int MAX_KEPT_BYTES = 32 << 20;
 
-    /** With these options, the result of an overwrite depends on the old state. */
-    private static final List<String> CONDITIONS = List.of("nx", "xx", "keepttl");
-
     private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 
-    /** One key of a command, with the flags of its key spec. */
-    private record KeyUse(Database database, byte[] name, List<String> flags) {
+    /** A {@link KeyAccess} in the databases of this node. */
+    private record KeyUse(Database database, byte[] name, boolean isWrite, boolean needsValue) {
         Slot slot() {
             return database.keyspace().slotOf(name);
         }
@@ -97,17 +89,7 @@ public final class Quarantine {
     }
 
     private boolean blocks(Database selected, CommandSpec spec, byte[][] command) {
-        List<KeyUse> uses = usesOf(selected, spec, command).stream()
-                .filter(use -> valueOf(use.entry()) != null && !use.flags.contains("RM"))
-                .toList();
-        return !uses.isEmpty()
-                && (isConditional(command)
-                        || uses.stream().anyMatch(use -> !use.flags.contains("OW") || use.flags.contains("insert")));
-    }
-
-    private static boolean isConditional(byte[][] command) {
-        return Stream.of(command).skip(3).anyMatch(word -> CONDITIONS.stream()
-                .anyMatch(each -> Arguments.is(word, each)));
+        return usesOf(selected, spec, command).stream().anyMatch(use -> use.needsValue && valueOf(use.entry()) != null);
     }
 
     /**
@@ -118,7 +100,7 @@ public final class Quarantine {
     public List<byte[]> isolate(int database, CommandSpec spec, byte[][] effect, String reason, boolean isSkipped) {
         Set<Object> seen = new HashSet<>();
         List<KeyUse> written = usesOf(database(database), spec, effect).stream()
-                .filter(use -> !use.flags.contains("RO") && seen.add(List.of(use.database, new Key(use.name))))
+                .filter(use -> use.isWrite && seen.add(List.of(use.database, new Key(use.name))))
                 .toList();
         for (KeyUse use : written) {
             Entry entry = use.entry();
@@ -181,24 +163,14 @@ public final class Quarantine {
     }
 
     private List<KeyUse> usesOf(Database selected, CommandSpec spec, byte[][] command) {
-        List<byte[]> names = spec.hasRealKeys() ? spec.keysOrNone(command) : List.of();
-        Map<byte[], List<String>> flags = new IdentityHashMap<>();
-        List<String> ofSpec = List.of(); // the last spec also describes the keys that no spec can find
-        for (KeySpec each : spec.keySpecs()) {
-            ofSpec = spec.keyFlags(each, command);
-            for (int at : requireNonNullElse(each.positions(command), new int[0])) {
-                flags.merge(command[at], ofSpec, (one, other) -> one.equals(other) ? one : List.of("RW"));
-            }
-        }
         List<KeyUse> uses = new ArrayList<>();
-        for (byte[] name : names) {
-            uses.add(new KeyUse(selected, name, flags.getOrDefault(name, ofSpec)));
-        }
-        int other = spec.otherDatabase(command);
-        if (other >= 0 && other < databases.capacity() && !uses.isEmpty()) {
-            KeyUse target = uses.size() == 1 ? uses.get(0) : uses.remove(1); // MOVE has one name for both keys
-            Keyspace keyspace = databases.isSharded() ? selected.keyspace() : databases.get(other);
-            uses.add(new KeyUse(new Database(keyspace, other), target.name, target.flags));
+        for (KeyAccess key : KeyAccess.of(selected.number(), spec, command)) {
+            if (key.database() < databases.capacity()) {
+                boolean isHere = databases.isSharded() || key.database() == selected.number();
+                Keyspace keyspace = isHere ? selected.keyspace() : databases.get(key.database());
+                uses.add(new KeyUse(
+                        new Database(keyspace, key.database()), key.name(), key.isWrite(), key.needsValue()));
+            }
         }
         return uses;
     }

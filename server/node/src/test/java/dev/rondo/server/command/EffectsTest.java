@@ -1,11 +1,11 @@
 package dev.rondo.server.command;
 
-import dev.rondo.server.encoding.Limits;
 import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.keyspace.Slot;
@@ -533,7 +533,12 @@ class EffectsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"ZREMRANGEBYLEX {t}m [b [d", "ZRANGESTORE {t}m {t}m [b [d BYLEX", "ZRANGESTORE {t}z {t}m [d [b BYLEX REV LIMIT 1 2"})
+    @ValueSource(
+            strings = {
+                "ZREMRANGEBYLEX {t}m [b [d",
+                "ZRANGESTORE {t}m {t}m [b [d BYLEX",
+                "ZRANGESTORE {t}z {t}m [d [b BYLEX REV LIMIT 1 2"
+            })
     void aLexicographicRangeOverMixedScoresReplaysInAnotherEncoding(String command) {
         Limits indexed = new Limits(512, 64, 512, 128, 64, 0, 64, -2, 4096, 100, 3000, 100, 100);
         for (boolean isPrimaryIndexed : new boolean[] {false, true}) {

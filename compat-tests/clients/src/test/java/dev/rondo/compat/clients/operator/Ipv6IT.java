@@ -88,7 +88,7 @@ class Ipv6IT {
                     "" + RondoNodes.gatewayPort(port),
                     "--rebalance-slots",
                     "16384",
-                    "--enable-debug-command",
+                    "--enable-admin-command",
                     "yes",
                     "--join"));
             ports.forEach(each -> command.add("[::1]:" + RondoNodes.busPort(each)));
@@ -97,7 +97,7 @@ class Ipv6IT {
         }
         nodes.forEach(ServerProcess::awaitPong);
         await().atMost(PATIENCE)
-                .until(() -> nodes.get(0).ask("RONDO", "NODES").toString().contains("::1:" + ports.get(1)));
+                .until(() -> nodes.get(0).ask("RONDO", "NODES").items().size() == ports.size());
         tool("admin", "--node", address(0), "check", "--wait", "60");
     }
 

@@ -1,19 +1,16 @@
 package dev.rondo.server.persistence.aof;
 
-import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.KeySpec;
+import dev.rondo.server.command.KeyAccess;
 import dev.rondo.server.config.ConfigLine;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.resp.Ascii;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,9 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class LostKeys {
     private static final Logger log = LoggerFactory.getLogger(LostKeys.class);
     private static final int MAX_SHOWN_BYTES = 1000;
-
-    /** The options with which the result of SET depends on an existing key. */
-    private static final List<String> READING_OPTIONS = List.of("xx", "keepttl", "ifeq", "ifdeq");
 
     /** A key of a database. */
     public record Name(int database, Key key) {
@@ -63,53 +57,28 @@ public final class LostKeys {
         if (lost.isEmpty()) {
             return true;
         }
-        List<Name> used = names(database, spec, command);
-        if (replacesItsKeys(spec, command)) {
-            used.forEach(lost::remove);
-        } else if (used.stream().anyMatch(lost::contains) || spec.readsUnnamedKeys(command)) {
+        List<KeyAccess> keys = KeyAccess.of(database, spec, command);
+        if (spec.readsUnnamedKeys(command)
+                || keys.stream().anyMatch(key -> key.needsValue() && lost.contains(nameOf(key)))) {
             lose(database, spec, command);
             return false;
         }
+        keys.forEach(key -> lost.remove(nameOf(key)));
         return true;
-    }
-
-    private static boolean replacesItsKeys(CommandSpec spec, byte[][] command) {
-        return switch (spec.fullName()) {
-            case "del", "unlink", "mset", "restore" -> true;
-            case "set" ->
-                Stream.of(command).skip(3).noneMatch(word -> READING_OPTIONS.stream()
-                        .anyMatch(option -> Arguments.is(word, option)));
-            default -> false;
-        };
     }
 
     /** Gives up the keys that an effect writes. */
     public void lose(int database, CommandSpec spec, byte[][] command) {
-        List<Name> written = names(database, spec, command);
-        for (KeySpec keySpec : spec.keySpecs()) {
-            byte[][] read = keySpec.isUnknown() || !keySpec.flags().contains("RO")
-                    ? null
-                    : KeySpec.at(keySpec.positions(command), command);
-            if (read != null) { // a key that is also written occurs twice, and stays
-                Arrays.stream(read).forEach(key -> written.remove(new Name(database, new Key(key))));
+        for (KeyAccess key : KeyAccess.of(database, spec, command)) {
+            if (key.isWrite()) {
+                remove.accept(nameOf(key));
+                lost.add(nameOf(key));
             }
         }
-        written.forEach(remove);
-        lost.addAll(written);
     }
 
-    /** MOVE and COPY go from their first key to their last key in the other database. */
-    private static List<Name> names(int database, CommandSpec spec, byte[][] command) {
-        List<byte[]> keys = spec.keysOrNone(command);
-        List<Name> names = new ArrayList<>();
-        int other = spec.hasOtherDatabase() ? spec.otherDatabase(command) : -1;
-        if (other < 0) {
-            keys.forEach(key -> names.add(new Name(database, new Key(key))));
-        } else {
-            names.add(new Name(database, new Key(keys.get(0))));
-            names.add(new Name(other, new Key(keys.get(keys.size() - 1))));
-        }
-        return names;
+    private static Name nameOf(KeyAccess key) {
+        return new Name(key.database(), new Key(key.name()));
     }
 
     /** Follows a flush. */

@@ -1,7 +1,5 @@
 package dev.rondo.server.types.zset;
 
-import dev.rondo.server.command.KeyExpiry;
-import dev.rondo.server.resp.Ascii;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
@@ -11,7 +9,9 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -87,7 +87,11 @@ public final class SortedSetRangeCommands {
                 int first = range.first(set);
                 set.removeRange(first, removed);
                 if (range instanceof SortedSetRange.ByLex) {
-                    call.propagate(ZREMRANGEBYRANK, call.argument(1), Ascii.decimal(first), Ascii.decimal(first + removed - 1));
+                    call.propagate(
+                            ZREMRANGEBYRANK,
+                            call.argument(1),
+                            Ascii.decimal(first),
+                            Ascii.decimal(first + removed - 1));
                 }
                 call.changedOrEmptied(entry, EventClass.ZSET, call.spec().name());
             }
@@ -178,7 +182,9 @@ public final class SortedSetRangeCommands {
                 return true;
             });
         }
-        byte[][] effect = query.range instanceof SortedSetRange.ByLex && source != null ? storeByRank(call, source, result) : null;
+        byte[][] effect = query.range instanceof SortedSetRange.ByLex && source != null
+                ? storeByRank(call, source, result)
+                : null;
         store(call, call.argument(1), result, call.spec().name());
         if (effect != null && call.isDirty()) {
             call.propagate(effect);
@@ -190,7 +196,13 @@ public final class SortedSetRangeCommands {
             return new byte[][] {KeyExpiry.DEL, call.argument(1)};
         }
         long first = source.rank(result.at(0).member());
-        return new byte[][] {ZRANGESTORE, call.argument(1), call.argument(2), Ascii.decimal(first), Ascii.decimal(first + result.size() - 1)};
+        return new byte[][] {
+            ZRANGESTORE,
+            call.argument(1),
+            call.argument(2),
+            Ascii.decimal(first),
+            Ascii.decimal(first + result.size() - 1)
+        };
     }
 
     /** Adds a member to a result, or rejects the command for lack of memory. Returns whether the member is new. */

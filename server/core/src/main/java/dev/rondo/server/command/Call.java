@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import java.util.Arrays;
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.DatabaseEffects;
@@ -61,7 +62,8 @@ public final class Call extends Invocation {
     private final MemoryReservation growth;
     private final MemoryReservation working;
     private final CommitPath notingClient = this::commit;
-    private final Maintenance maintenance = new Maintenance(this);
+    private final EffectBudget effectBudget = new EffectBudget(this);
+    private final Maintenance maintenance = new Maintenance(this, effectBudget);
     private final ServedSlots servedSlots = new ServedSlots(this);
     private final List<Slot> unreclaimed = new ArrayList<>(); // where the last command has left records to free
 
@@ -125,6 +127,7 @@ public final class Call extends Invocation {
         isWrite = false;
         scriptEffectBytes = 0;
         changes.clear();
+        effectBudget.clear();
         unreclaimed.clear();
         maintenance.begin();
     }
@@ -166,6 +169,7 @@ public final class Call extends Invocation {
         dirty = false;
         explicitEffects = false;
         late = null;
+        effectBudget.beginCommand();
         if (!unreclaimed.isEmpty()) {
             reclaim();
         }
@@ -270,11 +274,31 @@ public final class Call extends Invocation {
         working.add(bytes);
     }
 
+    /**
+     * Rejects the command unless the log has room for more effects. A command with several effects, or with one that
+     * can be larger than its request, must call this before it changes anything. Calls add up.
+     *
+     * @param effects the most effects beyond the first one. Each may have the key, and some words and numbers
+     * @param bytes the size of all further arguments, except for one copy of those in the request
+     */
+    public void requireEffectRoom(byte[] key, long effects, long bytes) {
+        requireEffectRoom(effects, effects * (key.length + EffectBudget.WORDS_BYTES) + bytes);
+    }
+
+    /** The same if {@code bytes} has everything that the effects add to the request. */
+    public void requireEffectRoom(long effects, long bytes) {
+        assert !dirty : "a refusal would come after a change";
+        if (!isApplying()) {
+            effectBudget.require(effects, bytes);
+        }
+    }
+
     /** Called before each command. A transaction or script passes the gates only once, but can write without end. */
     public void requireRoomInGroup() {
         if (!isInGroup() || !spec().is(Flag.WRITE)) {
             return;
         }
+        requireEffectRoom(0, 0);
         MemoryUse memory = databases().memory();
         // The effects of a script stay on the heap until it ends, and are then encoded.
         boolean hasTooManyEffects =
@@ -313,10 +337,14 @@ public final class Call extends Invocation {
      * effect.
      */
     public void collectEffects() {
+        assert effectBudget.isKept() : spec().fullName() + " has not announced its effects: see requireEffectRoom";
         if (dirty && isInScript()) {
             scriptEffectBytes += ObjectSize.ofArrays(arguments());
         }
         if (dirty && !explicitEffects && !isApplying()) {
+            if (isInGroup()) {
+ effectBudget.count(arguments());
+}
             changes.of(Objects.requireNonNull(effectSlot))
                     .add(
                             0,
@@ -346,6 +374,7 @@ public final class Call extends Invocation {
 
     /** Adds an effect that is not part of the client's command. It keeps the version of the entry. */
     void addMaintenance(Slot home, Entry entry, byte[]... command) {
+        effectBudget.count(command);
         changes.of(home).add(entry.version(), DatabaseEffects.of(entry.prefix(), command), home.database());
     }
 
@@ -378,6 +407,7 @@ public final class Call extends Invocation {
     public void commit() {
         if (!changes.isEmpty()) {
             changes.commit(notingClient, nowMs());
+            effectBudget.clear();
         } else if (effectSlot != null && isWrite) {
             commitPath.emptyWrite(effectSlot);
         } else if (effectSlot != null) {
@@ -550,7 +580,7 @@ public final class Call extends Invocation {
             return entry;
         }
         if (entry.isExpired(expiryTimeMs())) {
-            if (mayMaintain(home)) {
+            if (mayMaintain(home) && (maintenance.takeRoom(key.length) || isKeyOfWrite(key))) {
                 maintenance.remove(home, entry);
             }
             return null;
@@ -559,6 +589,13 @@ public final class Call extends Invocation {
             return maintenance.removePartsOnce(home, entry) ? entry : null;
         }
         return entry;
+    }
+
+    /** The removal of such a key can't wait, because a replay would find it. The request bounds its size. */
+    private boolean isKeyOfWrite(byte[] key) {
+        return !spec().is(Flag.READONLY)
+                && (!spec().readsUnnamedKeys(arguments())
+                        || spec().keysOrNone(arguments()).stream().anyMatch(named -> Arrays.equals(named, key)));
     }
 
     /**
@@ -736,7 +773,9 @@ public final class Call extends Invocation {
                 home.remove(stored, stamp(home)); // it may be missing because the copy is not complete yet
             } else if (home.deletions().mayOthersHaveMore()) {
                 home.remove(stored, stamp(home));
-                changes.of(home).add(0, DatabaseEffects.of(prefix(), KeyExpiry.DEL, key), home.database());
+byte[][] effect = DatabaseEffects.of(prefix(), KeyExpiry.DEL, key);
+effectBudget.count(effect);
+changes.of(home).add(0, effect, home.database());
             }
             return false;
         }
@@ -913,6 +952,7 @@ public final class Call extends Invocation {
     private void propagate(Slot home, int database, byte[]... command) {
         explicitEffects = true;
         if (!isApplying()) {
+            effectBudget.countOwn(command);
             changes.of(home).add(0, DatabaseEffects.of(prefix(), command), database);
         }
     }

@@ -102,6 +102,7 @@ public final class CommandStats {
         public long evicted;
         public long errorReplies;
         public long lazilyFreed;
+        public long oversizedWrites;
         /** Number of changes, counted in effects. {@link #reset} does not change it. */
         public long changes;
 
@@ -181,6 +182,7 @@ public final class CommandStats {
             evicted = 0;
             errorReplies = 0;
             lazilyFreed = 0;
+            oversizedWrites = 0;
         }
     }
 }

@@ -24,10 +24,12 @@ public final class Maintenance {
     private record Place(Slot slot, Key key) {}
 
     private final Call call;
+    private final EffectBudget budget;
     /** The keys from which this call has removed some expired parts, but not all. */
     private Set<Place> partlyExpired = new HashSet<>();
 
-    Maintenance(Call call) {
+    Maintenance(Call call, EffectBudget budget) {
+this.budget = budget;
         this.call = call;
     }
 
@@ -38,20 +40,29 @@ public final class Maintenance {
         }
     }
 
+    /** Takes room for names of this size in the effect of a change that can wait. Returns false if it must wait. */
+    public boolean takeRoom(long nameBytes) {
+        return budget.tryMaintain(nameBytes + DEL.length);
+    }
+
     /**
-     * Removes an expired entry, or the expired parts of its value. Some parts may be left for the next call. This node
-     * must be the primary of the slot.
+     * Removes an expired entry, or the expired parts of its value. Active expiry finds again what this commit has no
+     * room for. This node must be the primary of the slot.
      */
     public void removeAny(Slot home, Entry entry) {
         if (entry.isExpired(call.expiryTimeMs())) {
-            remove(home, entry);
-        } else if (entry.earliestPartExpiryMs() < call.expiryTimeMs()) {
-            removeParts(home, entry);
+            if (takeRoom(entry.name().length)) {
+                remove(home, entry);
+            } else {
+                home.expireLater(entry);
+            }
+        } else if (entry.earliestPartExpiryMs() < call.expiryTimeMs() && removeParts(home, entry)) {
+            home.expireLater(entry);
         }
     }
 
-    /** Removes an expired entry. This node must be the primary of the slot. */
-    void remove(Slot home, Entry entry) {
+    /** Removes an expired entry, after the caller has got room for that. This node must be the primary of the slot. */
+    public void remove(Slot home, Entry entry) {
         byte[] key = entry.key();
         call.changing(home);
         home.remove(entry, entry.version());

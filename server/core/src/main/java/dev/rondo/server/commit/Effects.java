@@ -1,5 +1,6 @@
 package dev.rondo.server.commit;
 
+import java.util.List;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
 import java.util.Objects;
@@ -111,6 +112,15 @@ public final class Effects {
     public static long sizeBytes(byte[][] command) {
         long bytes = 0;
         for (byte[] argument : command) {
+            bytes += argument.length;
+        }
+        return bytes;
+    }
+
+    /** The size of some arguments. */
+    public static long sizeBytes(List<byte[]> arguments) {
+        long bytes = 0;
+        for (byte[] argument : arguments) {
             bytes += argument.length;
         }
         return bytes;

@@ -26,6 +26,7 @@ public final class Databases {
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
+    private volatile long maxRequestBytes = Long.MAX_VALUE;
     private volatile FilterDefaults filterDefaults = FilterDefaults.DEFAULT;
     private volatile GroupRole groupRole = GroupRole.NONE;
     private volatile boolean isReplaying;
@@ -162,6 +163,15 @@ public final class Databases {
     /** Sets the limits for future writes. */
     public void limits(Limits newLimits) {
         limits = newLimits;
+    }
+
+    /** The largest write that the commit mode takes. The limits for effects follow from it. */
+    public long maxRequestBytes() {
+        return maxRequestBytes;
+    }
+
+    public void maxRequestBytes(long bytes) {
+        maxRequestBytes = bytes;
     }
 
     public FilterDefaults filterDefaults() {

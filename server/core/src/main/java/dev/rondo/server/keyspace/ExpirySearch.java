@@ -121,7 +121,7 @@ final class ExpirySearch {
 
     /**
      * Visits about {@code maxVisited} entries, starting where the last call ended. Returns those that have expired, or
-     * have an expired part. The caller must remove them.
+     * have an expired part. The caller must remove them, or note them again.
      *
      * <p>A pass over all entries finds out when the next one expires. After a pass, a large slot is left alone for a
      * while, one millisecond per thousand entries. Otherwise every single expired key would cost a pass.

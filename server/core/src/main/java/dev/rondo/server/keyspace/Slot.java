@@ -569,6 +569,15 @@ public final class Slot extends ReservableLock {
         entry.expireAtMs(atMs);
     }
 
+    /** Lets the search for expired entries find an entry again that it has already reported. */
+    public void expireLater(Entry entry) {
+        expiry.noteParts(entry);
+        if (entry.hasExpiry()) {
+            expiry.noteKey(entry, entry.expireAtMs());
+        }
+        contents.noteExpiry(this);
+    }
+
     /**
      * Removes the entry, if present, and remembers the deletion.
      *

@@ -353,6 +353,7 @@ final class NodeAssembly {
     private Node newNode(Databases databases, NodeParts parts, Users users, Clients clients, Observers observers)
             throws StartException {
         CommitMode commitMode = hooks.commits().apply(commitMode(databases));
+        databases.maxRequestBytes(commitMode.maxRequestBytes());
         List<CommandSpec> commands = commands(parts);
         CommandTable table = new CommandTable(commands, config.renames().of(commands));
         AccessControl access = new AccessControl(users, table, config);

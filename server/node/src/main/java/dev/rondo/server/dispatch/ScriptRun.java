@@ -72,8 +72,6 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private boolean mayCrossSlots;
     private boolean hasLeft;
     private long writtenBytes; // other threads may see an old value
-    private long argumentBytes; // of the writes, counted as for a transaction
-
     private boolean wrote; // guarded by this
     private volatile boolean killed; // written only under the monitor of this
     private volatile boolean aborted;
@@ -466,13 +464,6 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         boolean beginsToWrite = inScript && spec.is(Flag.WRITE) && writtenBytes == 0; // later writes may finish
         if (beginsToWrite && !request.isOnCopies() && runner.refusesWrite(first)) {
             return "-" + CommitMode.LOG_FULL;
-        }
-        if (inScript && spec.is(Flag.WRITE) && role == GroupRole.PRIMARY) { // a rollback would cost a failover
-            argumentBytes += Effects.sizeBytes(command);
-            if (argumentBytes > runner.maxRequestBytes()) {
-                return "In a replicated server, a script can write up to " + runner.maxRequestBytes()
-                        + " bytes. Its earlier writes stay.";
-            }
         }
         home = home == null ? first : home;
         for (Slot slot : locks.all()) {

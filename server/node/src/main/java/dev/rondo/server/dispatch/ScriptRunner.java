@@ -614,10 +614,6 @@ public final class ScriptRunner {
         return node.commitMode().allowsStrayWrites();
     }
 
-    long maxRequestBytes() {
-        return node.commitMode().maxRequestBytes();
-    }
-
     /** Whether the log of the locked slot is full. */
     boolean refusesWrite(Slot slot) {
         return node.commitMode().refusesWrite(slot);

@@ -1,5 +1,6 @@
 package dev.rondo.server.types;
 
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -107,7 +108,7 @@ class PiecesTest {
                 hash.expireAt(hash.random(random).field(), 2000);
                 hash.persist(hash.random(random).field());
                 hash.remove(hash.random(random).field());
-                hash.removeExpired(i, 1);
+                Optional.ofNullable(hash.firstExpired(i)).ifPresent(hash::remove);
             } else if (value instanceof SortedSetValue sorted) {
                 sorted.put(sorted.random(random).member(), -i, Limits.DEFAULT);
                 sorted.remove(sorted.random(random).member());

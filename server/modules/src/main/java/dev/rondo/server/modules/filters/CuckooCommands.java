@@ -113,6 +113,7 @@ final class CuckooCommands {
     private static Entry create(Call call, long capacity, int bucketSize, int iterations, int expansion) {
         CuckooShape shape = CuckooShape.forCapacity(capacity, bucketSize, iterations, expansion);
         requireRoom(call, Table.footprintBytes(shape.bytesOf(0)));
+        call.requireEffectRoom(call.argument(1), 1, 0);
         Entry entry = call.set(call.argument(1), new CuckooFilter(shape));
         propagate(
                 call,

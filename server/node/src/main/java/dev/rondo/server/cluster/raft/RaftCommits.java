@@ -36,10 +36,10 @@ public final class RaftCommits implements CommitMode {
     public static final String UNKNOWN_OUTCOME =
             "NOQUORUM The write was applied here, but no majority has confirmed it in time" + MAY_OR_MAY_NOT + "last.";
     private static final String UNDONE =
-            "ERR The request has changed more than fits into an entry of the Raft log, so all its changes were undone.";
-    /** The number of a record that is too large. */
+            "ERR A fault has aborted the request, and all its changes were undone.";
+    /** The number of an aborted change whose slot does not fit into a record. */
     private static final long TOO_LARGE = -1;
-    /** The size of a record, in relation to the largest request. Some commands change more than their arguments say. */
+    /** The size of a record with a whole slot, in relation to the largest request. */
     private static final int MAX_GROWTH = 2;
     /** How long a reply waits for news after this node has stopped serving. The next leader may have the write. */
     private static final long GRACE_NS = TimeUnit.MILLISECONDS.toNanos(1500);
@@ -103,13 +103,14 @@ public final class RaftCommits implements CommitMode {
         slot.position().nextSequence();
         long most = MAX_GROWTH * maxRequestBytes;
         try {
-            if (effects.sizeBytes() <= most) {
-                byte[] record = effects.isIncomplete() ? changes.ofAll(slot) : changes.of(effects, nowMs);
-                if (record.length <= most) { // it can have the whole slot
-                    return term.propose(record);
-                }
+            if (!effects.isIncomplete()) {
+                return term.propose(changes.of(effects, nowMs));
             }
-            log.warn("Slot {}: a change has more than {} bytes and will be undone", slot.index(), most);
+            byte[] wholeSlot = changes.ofAll(slot);
+            if (wholeSlot.length <= most) {
+                return term.propose(wholeSlot);
+            }
+            log.warn("Slot {} has more than {} bytes, so an aborted command will be undone", slot.index(), most);
             slot.position().sequence(before, slot.position().lastVersion());
             term.diverged();
             return TOO_LARGE;

@@ -166,6 +166,8 @@ public final class DebugCommands {
         if (count > MAX_POPULATED || size > MAX_POPULATED_BYTES / Math.max(1, count)) {
             throw new CommandException("ERR value is out of range");
         }
+        long together = call.mayWait() ? 1 : count; // outside a transaction, each key has its own commit
+        call.requireEffectRoom(Ascii.bytes(prefix), together, together * size);
         for (int i = 0; i < count; i++) {
             byte[] key = Ascii.bytes(prefix + ":" + i);
             byte[] text = Ascii.bytes("value:" + i);

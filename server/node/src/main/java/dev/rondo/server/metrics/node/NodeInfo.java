@@ -393,6 +393,7 @@ public final class NodeInfo {
                 .field("instantaneous_output_kbps", bytesOut.mean() / BYTES_PER_KILOBYTE, 2)
                 .field("rejected_connections", network.connectionsRejected.sum())
                 .field("tls_handshakes_failed", network.tlsHandshakesFailed.sum())
+                .field("rejected_large_effects", stats.sum(shard -> shard.oversizedWrites))
                 .field("expired_subkeys", stats.sum(shard -> shard.expiredParts))
                 .field("expired_keys", stats.sum(shard -> shard.expired))
                 .field("expired_time_cap_reached_count", expiryCutShort.sum())

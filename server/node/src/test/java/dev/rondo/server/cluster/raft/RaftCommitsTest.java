@@ -381,12 +381,14 @@ public class RaftCommitsTest {
     }
 
     @Test
-    void aChangeThatIsTooLargeIsUndone() {
+    void anInterruptedCommandInALargeSlotIsUndone() {
         assertEquals(MAX_REQUEST_BYTES, commits.maxRequestBytes());
         write(slot);
-        Effects large = effects(slot);
-        large.add(new byte[][] {new byte[2 * MAX_REQUEST_BYTES]});
-        ledger.commit(large, 1);
+        slot.add(Ascii.bytes("large"), new byte[2 * MAX_REQUEST_BYTES]);
+        Changes interrupted = new Changes(true);
+        interrupted.of(slot);
+        interrupted.incomplete();
+        interrupted.commit(ledger, 1);
         ledger.read(slot);
         Condition all = ledger.take();
         term.commit();
@@ -401,21 +403,6 @@ public class RaftCommitsTest {
         assertTrue(all.error(1, 2).endsWith("all its changes were undone."));
         assertEquals("MOVED " + slot.index(), all.error(2, 3));
         assertEquals(IN_DOUBT, all.error(0, 2), "another change of the same request may last");
-    }
-
-    /** The change has the whole slot, which is larger than the effects. */
-    @Test
-    void anInterruptedCommandInALargeSlotIsUndone() {
-        slot.add(Ascii.bytes("large"), new byte[2 * MAX_REQUEST_BYTES]);
-        Changes interrupted = new Changes(true);
-        interrupted.of(slot);
-        interrupted.incomplete();
-        interrupted.commit(ledger, 1);
-        assertEquals(0, term.openRecords().size());
-        assertTrue(term.hasDiverged());
-        Condition write = ledger.take();
-        assertTrue(write.decide());
-        assertTrue(write.error(0, 1).endsWith("all its changes were undone."));
     }
 
     // ---- event loops ----

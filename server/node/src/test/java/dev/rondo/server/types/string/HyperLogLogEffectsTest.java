@@ -23,8 +23,8 @@ class HyperLogLogEffectsTest {
         nodes.primary.limits(limits(40));
         nodes.run("PFADD", "{t}p", "a", "b", "c", "d", "e", "f", "g");
         nodes.effects.clear();
-        assertEquals(":1\r\n", nodes.run("PFADD", "{t}p", "h", "i"));
-        assertEquals(List.of("PFADD {t}p h i", "PFDEBUG TODENSE {t}p"), nodes.effects);
+        assertEquals(":1\r\n", nodes.run("PFADD", "{t}p", "h", "i", "j", "k"));
+        assertEquals(List.of("PFADD {t}p h", "PFDEBUG TODENSE {t}p", "PFADD {t}p i j k"), nodes.effects);
         assertEquals("+dense\r\n", nodes.run("PFDEBUG", "ENCODING", "{t}p"));
         nodes.assertSameKeys();
     }
@@ -39,7 +39,7 @@ class HyperLogLogEffectsTest {
         nodes.primary.limits(limits(40));
         nodes.effects.clear();
         assertEquals("+OK\r\n", nodes.run("PFMERGE", "{t}r", "{t}q"));
-        assertEquals(List.of("PFMERGE {t}r {t}q", "PFDEBUG TODENSE {t}r"), nodes.effects);
+        assertEquals(List.of("PFMERGE {t}r", "PFDEBUG TODENSE {t}r", "PFMERGE {t}r {t}q"), nodes.effects);
         nodes.assertSameKeys();
     }
 

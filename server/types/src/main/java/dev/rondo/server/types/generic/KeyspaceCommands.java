@@ -132,6 +132,7 @@ final class KeyspaceCommands {
 
     /** Flushes all slots of a server without a cluster at the same moment, as one effect. */
     private static void flushTogether(Call call, List<Keyspace> keyspaces) {
+        call.requireEffectRoom(keyspaces.size(), (long) keyspaces.size() * FLUSHDB.length);
         changeTogether(call, keyspaces, locks -> {
             for (Slot slot : locks.all()) {
                 call.servedSlots().keep(slot); // also an empty one, or a later write could precede this effect

@@ -1,5 +1,6 @@
 package dev.rondo.server.types.generic;
 
+import dev.rondo.server.commit.Effects;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
@@ -225,6 +226,7 @@ final class SortCommands {
     }
 
     private static void store(Call call, byte[] target, List<byte[]> results) {
+        call.requireEffectRoom(target, 1 + results.size() / ELEMENTS_PER_EFFECT, Effects.sizeBytes(results));
         results.forEach(
                 element -> call.requireRoom(2 * ObjectSize.ofArray(element.length))); // the list and the effects
         if (call.write(target) != null) {

@@ -132,6 +132,7 @@ final class GeoCommands {
             zadd.add(call.argument(at + 3 * i + 2));
         }
         byte[][] command = zadd.toArray(byte[][]::new);
+        call.requireEffectRoom(0, (long) scores.length * Ascii.MAX_LONG_DIGITS);
         SortedSetCommands.add(call, new ZaddOptions(nx, xx, false, false, ch, false, at), scores, command);
         if (call.isDirty()) {
             call.propagate(command);

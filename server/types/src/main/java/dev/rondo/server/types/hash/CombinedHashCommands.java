@@ -1,5 +1,6 @@
 package dev.rondo.server.types.hash;
 
+import dev.rondo.server.commit.Effects;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
@@ -86,6 +87,7 @@ final class CombinedHashCommands {
             call.reply().integer(0);
             return;
         }
+        call.requireEffectRoom(call.argument(1), deadlines(found, options), Effects.sizeBytes(fields));
         Entry entry = HashCommands.orNew(call, found);
         HashValue hash = (HashValue) entry.value();
         hash.expect(fields.size(), call.limits());
@@ -100,6 +102,14 @@ final class CombinedHashCommands {
         call.changedOrEmptied(entry, EventClass.HASH, "hset", fields);
         changeExpiry(call, entry, fields, options);
         call.reply().integer(1);
+    }
+
+    /** The number of different deadlines that HSETEX leaves its fields with. Each one needs an effect. */
+    private static long deadlines(@Nullable Entry found, FieldOptions options) {
+        if (found == null || !options.has(Option.KEEPTTL)) {
+            return 1;
+        }
+        return options.fields().stream().mapToLong(((HashValue) found.value())::expiryOf).distinct().count();
     }
 
     private static boolean isForbidden(@Nullable Entry found, FieldOptions options) {

@@ -15,9 +15,20 @@ final class ExpiredFields {
 
     private ExpiredFields() {}
 
-    /** Removes the fields that have expired first. */
+    /** Removes the fields that have expired first, as far as the commit has room for their names. */
     static void removeEarliest(Call call, Slot home, Entry entry) {
-        report(call, home, entry, ((HashValue) entry.value()).removeExpired(call.expiryTimeMs(), MAX_FIELDS));
+        HashValue hash = (HashValue) entry.value();
+        List<byte[]> removed = new ArrayList<>();
+        while (removed.size() < MAX_FIELDS) {
+            byte[] field = hash.firstExpired(call.expiryTimeMs());
+            long keyBytes = removed.isEmpty() ? entry.name().length : 0;
+            if (field == null || !call.maintenance().takeRoom(keyBytes + field.length)) {
+                break;
+            }
+            hash.remove(field);
+            removed.add(field);
+        }
+        report(call, home, entry, removed);
     }
 
     /**

@@ -164,6 +164,7 @@ final class HashCommands {
         }
         byte[] text = present(call);
         byte[] result = increment.addTo(text == null ? ZERO : text, "ERR hash value is not a float");
+        call.requireEffectRoom(call.argument(1), 1, (long) call.argument(2).length + result.length);
         FieldChanges.propagateValues(call, change(call, result, "hincrbyfloat"), List.of(call.argument(2), result));
         call.reply().bulk(result);
     }

@@ -243,15 +243,9 @@ public final class HashValue extends Value {
         return expiries == null ? size() : size() - expiries.before(nowMs);
     }
 
-    /** Removes at most {@code most} fields that have expired at {@code nowMs}, and returns them. */
-    public List<byte[]> removeExpired(long nowMs, int most) {
-        List<byte[]> removed = new ArrayList<>();
-        while (expiries != null && expiries.earliestMs() < nowMs && removed.size() < most) {
-            byte[] field = expiries.earliest();
-            remove(field);
-            removed.add(field);
-        }
-        return removed;
+    /** The field that expires first, if it has expired at {@code nowMs}; otherwise null. */
+    public byte @Nullable [] firstExpired(long nowMs) {
+        return expiries != null && expiries.earliestMs() < nowMs ? expiries.earliest() : null;
     }
 
     // ---- all fields ----

@@ -1,5 +1,6 @@
 package dev.rondo.server.types.set;
 
+import dev.rondo.server.commit.Effects;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
@@ -160,6 +161,7 @@ final class SetCommands {
         }
         SetValue set = (SetValue) entry.value();
         byte[] member = set.random(call.random());
+        call.requireEffectRoom(0, member.length);
         set.remove(member);
         call.changedOrEmptied(entry, EventClass.SET, "spop");
         call.propagate(SREM, entry.name(), member);
@@ -182,6 +184,7 @@ final class SetCommands {
 
     /** Removes random members and propagates which ones. A replica would choose other members. */
     private static void removeAll(Call call, Entry entry, List<byte[]> members) {
+        call.requireEffectRoom(entry.name(), members.size() / MEMBERS_PER_EFFECT, Effects.sizeBytes(members));
         SetValue set = (SetValue) entry.value();
         members.forEach(set::remove);
         call.changedOrEmptied(entry, EventClass.SET, "spop");

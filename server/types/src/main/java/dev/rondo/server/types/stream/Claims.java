@@ -18,7 +18,7 @@ import java.util.List;
  *   <li>XGROUP SETID for the new position of the group.
  * </ul>
  *
- * <p>The command must call {@link #end}.
+ * <p>The command must ask {@link ClaimSizes} first, and call {@link #end} last.
  */
 final class Claims {
     private static final byte[] XCLAIM = Ascii.bytes("XCLAIM");

@@ -1,5 +1,7 @@
 package dev.rondo.server.types.stream;
 
+import java.util.HashSet;
+import java.util.Set;
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.types.stream.StreamCommands.check;
 import static java.util.Objects.requireNonNull;
@@ -114,6 +116,19 @@ final class StreamClaimCommands {
             return deliveredAtMs < 0 || deliveredAtMs > nowMs ? nowMs : deliveredAtMs;
         }
 
+        ClaimSizes sizes(StreamGroup group) {
+            ClaimSizes sizes = new ClaimSizes();
+            Set<StreamId> named = new HashSet<>();
+            for (StreamId id : ids) {
+                if (named.add(id)) {
+                    sizes.add(id, deliveries(group.pending().find(id)));
+                } else { // it is delivered once more, which can split a run
+                    sizes.addUnknown(1, 2);
+                }
+            }
+            return sizes;
+        }
+
         /**
          * The new number of deliveries of an entry.
          *
@@ -139,6 +154,9 @@ final class StreamClaimCommands {
         StreamGroup group = StreamGroupCommands.requireGroup(stream, call.argument(1), call.argument(2));
         long minIdleMs = minIdleMs(call, "XCLAIM");
         Claim claim = Claim.parse(call);
+        if (!call.isApplying()) {
+claim.sizes(group).require(call, call.argument(1), group, call.argument(3));
+}
         Claims claims = new Claims(call, entry, group);
         setOn(call, stream, group, claim, claims);
         StreamConsumer consumer = claims.consumer(call.argument(3));
@@ -201,10 +219,11 @@ final class StreamClaimCommands {
         }
         StreamValue stream = StreamCommands.valueOf(entry);
         StreamGroup group = StreamGroupCommands.requireGroup(stream, call.argument(1), call.argument(2));
-        Claims claims = new Claims(call, entry, group);
-        StreamConsumer consumer = claims.consumer(call.argument(3));
         Sweep sweep = new Sweep(stream, minIdleMs, call.nowMs(), count);
         group.pending().forEach(start, sweep::visit);
+        sweep.sizes.require(call, call.argument(1), group, call.argument(3));
+        Claims claims = new Claims(call, entry, group);
+        StreamConsumer consumer = claims.consumer(call.argument(3));
         for (StreamId id : sweep.claimed) {
             PendingEntry pending = requireNonNull(group.pending().find(id));
             long deliveries = justId ? pending.deliveries() : pending.nextDeliveries();
@@ -227,6 +246,7 @@ final class StreamClaimCommands {
         private final long nowMs;
         private final List<StreamId> claimed = new ArrayList<>();
         private final List<StreamId> gone = new ArrayList<>();
+        private final ClaimSizes sizes = new ClaimSizes();
         private long left;
         private long leftToLookAt;
         private StreamId next = StreamId.MIN;
@@ -248,9 +268,11 @@ final class StreamClaimCommands {
             StreamId id = entry.id();
             if (!stream.contains(id)) {
                 gone.add(id);
+sizes.add(id, entry.deliveries());
                 left--;
             } else if (entry.isIdle(minIdleMs, nowMs)) {
                 claimed.add(id);
+sizes.add(id, entry.deliveries());
                 left--;
             }
             return true;

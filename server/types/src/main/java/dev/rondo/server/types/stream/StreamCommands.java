@@ -84,6 +84,7 @@ final class StreamCommands {
         if (StreamValue.bytes(call.arguments(), fieldsAt) > StreamValue.MAX_BYTES) {
             throw new CommandException("ERR Elements are too large to be stored");
         }
+        call.requireEffectRoom(key, 3, 0); // for the settings, the producer and the trim
         Entry entry = present != null ? present : call.writeOrAdd(key, StreamValue.class, StreamValue::new);
         append(call, entry, present == null, id, options);
         call.reply().bulk(id.toBytes());

@@ -1,5 +1,8 @@
 package dev.rondo.server.types.stream;
 
+import org.jspecify.annotations.Nullable;
+import java.util.IntSummaryStatistics;
+import java.util.stream.Stream;
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.types.stream.StreamCommands.check;
 
@@ -70,7 +73,7 @@ final class StreamDeleteCommands {
             return;
         }
         StreamId[] ids = options.ids(call);
-        Deletion deletion = new Deletion(call, entry, options);
+        Deletion deletion = new Deletion(call, entry, options, ids, null);
         call.reply().array(ids.length);
         for (StreamId id : ids) {
             call.reply().integer(deletion.delete(id));
@@ -88,7 +91,7 @@ final class StreamDeleteCommands {
             return;
         }
         StreamId[] ids = options.ids(call);
-        Deletion deletion = new Deletion(call, entry, options);
+        Deletion deletion = new Deletion(call, entry, options, ids, group);
         call.reply().array(ids.length);
         for (StreamId id : ids) {
             if (deletion.acknowledge(group, id)) {
@@ -145,7 +148,7 @@ final class StreamDeleteCommands {
         private final Map<StreamGroup, List<StreamId>> acknowledged = new LinkedHashMap<>();
         private final List<StreamId> deleted = new ArrayList<>();
 
-        Deletion(Call call, Entry entry, Options options) {
+        Deletion(Call call, Entry entry, Options options, StreamId[] ids, @Nullable StreamGroup named) {
             this.call = call;
             this.stream = StreamCommands.valueOf(entry);
             this.policy = options.policy;
@@ -153,7 +156,23 @@ final class StreamDeleteCommands {
                     ? 0
                     : (long) options.count * stream.groups().size();
             check(lookups <= MAX_LOOKUPS || call.mustObey(), "ERR too much work: too many ids for so many groups");
+            requireEffectRoom(Stream.of(ids), 0);
+            if (policy == DeletePolicy.DELREF) {
+                stream.groups().forEach(group -> requireRoomToAcknowledge(group, ids));
+            } else if (named != null) {
+                requireRoomToAcknowledge(named, ids);
+            }
             call.slotOf(entry).changing(entry);
+        }
+
+        private void requireRoomToAcknowledge(StreamGroup group, StreamId[] ids) {
+            requireEffectRoom(Stream.of(ids).filter(id -> group.pending().find(id) != null), group.name().length);
+        }
+
+        private void requireEffectRoom(Stream<StreamId> ids, int groupBytes) {
+            IntSummaryStatistics sizes = ids.mapToInt(id -> id.toBytes().length).summaryStatistics();
+            long effects = StreamEffects.countFor(sizes.getCount());
+            call.requireEffectRoom(call.argument(1), effects, effects * groupBytes + sizes.getSum());
         }
 
         /** Returns false if the entry was not pending. */

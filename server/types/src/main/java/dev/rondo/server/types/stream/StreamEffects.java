@@ -14,6 +14,9 @@ public final class StreamEffects {
     /** Maximum number of entries in one effect. */
     static final int MAX_IDS = 1024;
 
+    /** The longest text of an id. */
+    static final int MAX_ID_BYTES = 41;
+
     private static final byte[] XADD = Ascii.bytes("XADD");
     private static final byte[] XTRIM = Ascii.bytes("XTRIM");
     private static final byte[] XDEL = Ascii.bytes("XDEL");
@@ -104,6 +107,11 @@ public final class StreamEffects {
 
     static List<byte[][]> acknowledge(byte[] key, StreamGroup group, List<StreamId> ids) {
         return withIds(ids, XACK, key, group.name());
+    }
+
+    /** The number of effects that {@link #delete} or {@link #acknowledge} makes. */
+    static long countFor(long ids) {
+        return (ids + MAX_IDS - 1) / MAX_IDS;
     }
 
     private static List<byte[][]> withIds(List<StreamId> ids, byte[]... head) {

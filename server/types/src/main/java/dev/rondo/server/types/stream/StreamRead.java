@@ -1,5 +1,7 @@
 package dev.rondo.server.types.stream;
 
+import java.util.HashSet;
+import java.util.Set;
 import static dev.rondo.server.types.stream.StreamCommands.check;
 
 import dev.rondo.server.command.Arguments;
@@ -35,6 +37,9 @@ final class StreamRead implements KeyWait.Taker {
     static final long NO_WAIT = -1;
     private static final long ALL = 0;
     private static final long NO_CLAIM = -1;
+
+    /** For so few new entries, an estimate of their effects is good enough. */
+    private static final int MAX_UNCOUNTED = 1000;
     /** Stands for the entries that no consumer of the group has received. */
     private static final StreamId NEW = StreamId.MAX;
 
@@ -241,6 +246,9 @@ final class StreamRead implements KeyWait.Taker {
 
     /** Replies with the requested entries of the streams in locked slots. Returns false if there are none. */
     private boolean serve(Call call) {
+        if (options.group != null && options.consumer != null) {
+requireEffectRoom(call, options.group, options.consumer);
+}
         ReplyWriter reply = call.reply();
         int mark = reply.mark();
         int served = 0;
@@ -256,6 +264,55 @@ final class StreamRead implements KeyWait.Taker {
             reply.arrayAt(mark, served);
         }
         return served > 0;
+    }
+
+    /** Asks for all streams before the first one changes. */
+    private void requireEffectRoom(Call call, byte[] groupName, byte[] consumerName) {
+        Set<StreamGroup> seen = new HashSet<>();
+        for (int i = 0; i < keys.length; i++) {
+            Entry entry = call.slotOf(keys[i]).isLockedByMe() ? call.peek(keys[i]) : null;
+            if (entry == null) {
+                continue;
+            }
+            StreamValue stream = StreamCommands.valueOf(entry);
+            StreamGroup group = requireGroup(stream, keys[i], groupName);
+            StreamId start = behind[i].next();
+            ClaimSizes sizes = new ClaimSizes();
+            if (!seen.add(group)) { // the first read of this stream decides what this one finds
+                long count = Math.min(most(), 2 * stream.size()); // an entry can be both idle and new
+                sizes.addUnknown(count, count);
+            } else if (start != null) {
+                addPending(sizes, group.consumer(consumerName), start);
+            } else {
+                idleEntries(stream, group, call.nowMs()).forEach(idle -> sizes.add(idle.id(), idle.nextDeliveries()));
+                addNew(sizes, stream, group);
+            }
+            sizes.require(call, keys[i], group, consumerName);
+        }
+    }
+
+    private void addPending(ClaimSizes sizes, @Nullable StreamConsumer consumer, StreamId start) {
+        if (consumer != null) {
+            consumer.pending().forEach(start, pending -> {
+                sizes.add(pending.id(), pending.nextDeliveries());
+                return sizes.entries() < most();
+            });
+        }
+    }
+
+    private void addNew(ClaimSizes sizes, StreamValue stream, StreamGroup group) {
+        if (options.noAck || !stream.hasNewFor(group)) {
+            return;
+        }
+        long count = Math.min(most(), stream.size());
+        if (count <= MAX_UNCOUNTED) {
+            sizes.addUnknown(count, 1);
+            return;
+        }
+        stream.forEach(Objects.requireNonNull(group.lastId().next()), StreamId.MAX, false, entry -> {
+            sizes.add(entry.id(), 1);
+            return sizes.entries() < most();
+        });
     }
 
     private static @Nullable Entry reach(Call call, byte[] key) {

@@ -197,6 +197,8 @@ final class BoundedIncrement {
             StringCommands.expireAtOnce(call, key);
             return;
         }
+        byte[] text = StringValue.bytes(value);
+        call.requireEffectRoom(0, text.length);
         Entry entry = call.set(key, present, value, !persist);
         call.event(EventClass.STRING, event, key);
         if (expires) {
@@ -206,6 +208,6 @@ final class BoundedIncrement {
             call.event(EventClass.GENERIC, "persist", key);
         }
         StringCommands.propagateSet(
-                call, key, StringValue.bytes(value), expires ? expireAtMs : Entry.NO_EXPIRY, !persist);
+                call, key, text, expires ? expireAtMs : Entry.NO_EXPIRY, !persist);
     }
 }

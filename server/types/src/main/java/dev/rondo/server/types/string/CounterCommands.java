@@ -72,6 +72,7 @@ final class CounterCommands {
         Entry entry = call.write(key);
         Object old = entry == null ? Long.valueOf(0) : Call.stringOf(entry);
         byte[] text = new FloatIncrement(addend).addTo(textOf(old), FloatIncrement.NOT_A_FLOAT);
+        call.requireEffectRoom(0, text.length);
         call.set(key, entry, text, true);
         call.event(EventClass.STRING, "incrbyfloat", key);
         StringCommands.propagateSet(call, key, text, Entry.NO_EXPIRY, true);

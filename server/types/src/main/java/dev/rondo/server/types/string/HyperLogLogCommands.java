@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * HyperLogLogs: strings that estimate how many distinct elements were added to them. The configuration of the primary
  * decides at which size a sparse string becomes dense. Replicas convert the string only when the primary propagates the
- * conversion.
+ * conversion. It must precede the further changes, because each change of a long sparse string is slow.
  */
 final class HyperLogLogCommands {
     private static final String PFADD = "pfadd"; // the event of every change
@@ -113,21 +113,19 @@ final class HyperLogLogCommands {
         return call.isApplying() ? Long.MAX_VALUE : call.limits().hllSparseBytes();
     }
 
-    /**
-     * Propagates an effect and, if the string has become dense, the conversion. A replay of {@code effect} alone leaves
-     * the string sparse.
-     */
-    private static void propagate(Call call, byte[] key, boolean becameDense, byte[]... effect) {
+    /** Propagates a PFADD with some arguments of the command as its elements. */
+    private static void propagateElements(Call call, int from, int to) {
+        byte[][] effect = Arrays.copyOfRange(call.arguments(), from - 2, to);
+        effect[0] = call.argument(0);
+        effect[1] = call.argument(1);
         call.propagate(effect);
-        if (becameDense) {
-            call.propagate(PFDEBUG, TODENSE, key);
-        }
     }
 
     // ---- adding and counting ----
 
     private static void add(Call call) {
         byte[] key = call.argument(1);
+        call.requireEffectRoom(key, 2, 0);
         Entry entry = call.write(key);
         HyperLogLog sketch = entry == null ? HyperLogLog.empty() : edit(call, entry);
         boolean wasDense = sketch.isDense();
@@ -136,15 +134,25 @@ final class HyperLogLogCommands {
             sketch.markOutOfDate(); // not necessary, but as in Redis
         }
         int at = 2;
+        int denseFrom = 0; // the first element after the conversion; 0 if there is no conversion
         Update update = Update.NONE;
         for (; at < call.count() && update != Update.CORRUPT; at++) {
             update = sketch.add(call.argument(at), maxSparseBytes(call));
             changed |= update == Update.DONE;
+            if (!wasDense && denseFrom == 0 && sketch.isDense()) {
+denseFrom = at + 1;
+}
         }
         int added = update == Update.CORRUPT ? at - 1 : at;
         if (changed) {
             write(call, entry, sketch);
-            propagate(call, key, sketch.isDense() && !wasDense, Arrays.copyOf(call.arguments(), added));
+            propagateElements(call, 2, denseFrom == 0 ? added : denseFrom);
+            if (denseFrom != 0) {
+                call.propagate(PFDEBUG, TODENSE, key);
+                if (denseFrom < added) {
+                    propagateElements(call, denseFrom, added);
+                }
+            }
         }
         if (changed && update != Update.CORRUPT) {
             call.event(EventClass.STRING, PFADD, key);
@@ -180,7 +188,7 @@ final class HyperLogLogCommands {
         if (estimate == HyperLogLog.CORRUPT) {
             throw corrupt();
         }
-        if (mayWrite) {
+        if (call.mustObey() || mayWrite && call.maintenance().takeRoom(call.argument(1).length)) {
             sketch.remember(estimate);
             store(call, entry, sketch);
             call.maintenance().completed(entry);
@@ -213,6 +221,7 @@ final class HyperLogLogCommands {
 
     private static void merge(Call call) {
         byte[] key = call.argument(1);
+        call.requireEffectRoom(key, 2, 0);
         byte[] registers = HyperLogLog.newRegisters();
         boolean dense = mergeInto(registers, call, 1);
         Entry entry = call.write(key);
@@ -223,7 +232,11 @@ final class HyperLogLogCommands {
         boolean wasDense = target.isDense();
         target.mergeFrom(registers, maxSparseBytes(call));
         write(call, entry, target);
-        propagate(call, key, target.isDense() && !wasDense, call.arguments());
+        if (target.isDense() && !wasDense) {
+            call.propagate(call.argument(0), key); // creates a missing key
+            call.propagate(PFDEBUG, TODENSE, key);
+        }
+        call.propagate(call.arguments());
         call.event(EventClass.STRING, PFADD, key);
         call.reply().ok();
     }

@@ -306,6 +306,7 @@ final class StringCommands {
             bytes += call.argument(i + 1).length;
         }
         call.requireRoomToCopy(bytes);
+        call.requireEffectRoom(pairs, pairs * (SET.length + PXAT.length + Ascii.MAX_LONG_DIGITS));
         for (int i = 2; i < end; i += 2) {
             byte[] key = call.argument(i);
             byte[] value = call.argument(i + 1);

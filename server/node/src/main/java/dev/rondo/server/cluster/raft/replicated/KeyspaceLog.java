@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 final class KeyspaceLog implements ScriptCache.Listener {
     /** The largest write or transaction. The log and the network handle each record as a whole. */
     static final long MAX_REQUEST_BYTES = 64L << 20;
-    /** Some commands change more than their arguments say. */
-    private static final long MAX_RECORD_BYTES = 2 * MAX_REQUEST_BYTES;
+    /** A script gets no record if more than this would then wait for its commit. */
+    private static final long MAX_WAITING_BYTES = 2 * MAX_REQUEST_BYTES;
 
     private static final int MAX_DIRTY_KEYS = 500_000;
     /** Stands for {@link Databases#source} among the dirty keys. Each repair fetches the source too. */
@@ -157,11 +157,6 @@ final class KeyspaceLog implements ScriptCache.Listener {
                 invalidate("a fault has aborted a command");
                 return null;
             }
-            if (effects.sizeBytes() > MAX_RECORD_BYTES) {
-                log.warn("A request has changed more than {} bytes, and will be rolled back", MAX_RECORD_BYTES);
-                markDirty(effects);
-                return null;
-            }
             return append(effects, LogRecord.encode(writers.get(), effects, nowMs));
         } catch (RuntimeException | Error e) { // there is no memory for the record
             invalidate("a change can't be written to the log");
@@ -209,7 +204,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
     @Override
     public void added(byte[] script) {
         LeaderTerm serving = term;
-        if (serving == null || serving.waitingBytes() + script.length > MAX_RECORD_BYTES) {
+        if (serving == null || serving.waitingBytes() + script.length > MAX_WAITING_BYTES) {
             return;
         }
         append(LogRecord.begin(writers.get(), LogRecord.SCRIPT).bytes(script).content());

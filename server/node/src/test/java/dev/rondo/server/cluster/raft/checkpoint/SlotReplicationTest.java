@@ -70,19 +70,14 @@ class SlotReplicationTest {
         assertFalse(keys(cluster.leader()).isEmpty());
     }
 
-    /** Scripts can make such changes. */
+    /** Limits act before a change. */
     @Test
-    void afterAChangeThatIsTooLargeTheGroupGoesOnWithoutIt() throws IOException {
+    void theLogCarriesEveryChangeThatWasMade() throws IOException {
         MemoryCluster cluster = new MemoryCluster(folder, 3);
-        Node leader = cluster.leader();
-        leader.run("SET", "{t}a", "1");
-        cluster.run();
-        Condition large = leader.run("SET", "{t}a", "x".repeat(2 * MemoryCluster.MAX_REQUEST_BYTES));
-        assertTrue(large.decide());
-        assertTrue(large.error(0, 1).endsWith("all its changes were undone."));
-        cluster.leader().run("INCR", "{t}a");
+        Condition large = cluster.leader().run("SET", "{t}a", "x".repeat(2 * MemoryCluster.MAX_REQUEST_BYTES));
         assertSameKeys(cluster);
-        assertTrue(keys(leader).get("{t}a").startsWith("2 "), keys(leader)::toString);
+        assertTrue(large.decide());
+        assertNull(large.error(0, 1));
     }
 
     /** There are no keys here, but the next leader may have some. */

@@ -129,6 +129,7 @@ class RaftOperationTest {
             WireClient client = node.connect();
             assertError("CROSSSLOT", client.call("MSET", "a", "1", "b", "1"));
             assertError("up to 67108864 bytes", client.call("SET", "a", "x".repeat(65 << 20)));
+            LargeEffectsTest.assertHugeClaimIsRefused(client);
 
             assertEquals("OK", client.call("CONFIG", "SET", "cross-slot-transactions", "yes"));
             byte[] incompressible = new byte[17 << 20];

@@ -213,6 +213,13 @@ class ReplicatedCommandsTest {
     }
 
     @Test
+    void aClaimThatIsTooLargeForTheLogCostsNoElection() {
+        RondoServer before = group.primary();
+        LargeEffectsTest.assertHugeClaimIsRefused(primary);
+        assertEquals(before, group.primary());
+    }
+
+    @Test
     void noWriteGetsAheadOfTheFlushOfARunningScript() {
         run(primary, "CONFIG SET busy-reply-threshold 50");
         WireClient other = connect(group.primary().port());

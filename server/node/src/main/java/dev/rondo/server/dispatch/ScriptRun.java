@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandGroup;
@@ -65,6 +66,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private @Nullable Slot home; // in a cluster, the first slot with keys that the script has touched
     private boolean isLocal = true; // the script has touched no other slot
     private boolean hasStrayed;
+    private @Nullable Keyspace keptWhole; // the last one of which the script has occupied all slots
     private volatile @Nullable Slot awaited;
     private boolean inScript;
     private boolean readOnly;
@@ -214,6 +216,11 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     /** Whether the script has touched other slots than those of the keys that its request names. */
     boolean hasStrayed() {
         return hasStrayed;
+    }
+
+    /** Whether the script has occupied all slots of a database. */
+    boolean keepsAll() {
+        return keptWhole != null;
     }
 
     /** Whether the script has touched keys in at most one slot. */
@@ -400,6 +407,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                 runner.awaitLease();
                 if (keys == null || keys.length == 0) {
                     busy = missingSlot(spec);
+if (busy == null && readsAllSlots(spec, command)) {
+busy = keepAll(runner.keyspace());
+}
                     if (busy == null) {
                         runner.execute(spec, command, reply);
                         return null;
@@ -419,6 +429,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                         locks.unlock();
                     }
                 }
+            } catch (CommandException e) {
+return "-" + e.getMessage();
             } catch (SlotParkedException e) {
                 reply.truncate(start);
                 busy = e.slot();
@@ -438,6 +450,39 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
      */
     private @Nullable Slot missingSlot(CommandSpec spec) {
         return inScript && spec.isWholeKeyspace() ? runner.missingSlot(startedAtNs) : null;
+    }
+
+    private boolean readsAllSlots(CommandSpec spec, byte[][] command) {
+        return spec.isWholeKeyspace()
+                && spec.is(Flag.READONLY)
+                && !(home != null && spec.searchesOnly(home.index(), command));
+    }
+
+    /**
+     * Occupies all slots that this node serves. That includes the empty ones, because a key could move there. Returns a
+     * slot to wait for; null if the script has all.
+     */
+    private @Nullable Slot keepAll(Keyspace keyspace) {
+        if (keptWhole == keyspace) {
+            return null;
+        }
+        for (Slot slot : keyspace.slots()) {
+            if (!slot.isServed() || slot.slotReservation() == this) {
+                continue;
+            }
+            slot.lock();
+            try {
+                if (isBusy(slot)) {
+                    return slot;
+                } else if (slot.isPrimary()) {
+                    keep(slot);
+                }
+            } finally {
+                slot.unlock();
+            }
+        }
+        keptWhole = keyspace;
+        return null;
     }
 
     private @Nullable String runLocked(CommandSpec spec, byte[][] command, ReplyWriter reply) {

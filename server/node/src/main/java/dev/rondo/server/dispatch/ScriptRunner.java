@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -457,13 +458,13 @@ public final class ScriptRunner {
         Set<ScriptFlag> flags = script.flags();
         boolean mayGrow = flags != null && flags.contains(ScriptFlag.ALLOW_OOM);
         boolean mayCrossSlots = flags == null || flags.contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        if (mayCrossSlots && !lanes.isFirst(this) && !script.habits().isLocal()) {
+        if (!lanes.isFirst(this) && (script.habits().keepsAll() || mayCrossSlots && !script.habits().isLocal())) {
             throw new OtherLaneException();
         }
         ScriptRun run = ScriptRun.of(call);
         run(onlyReads || !script.mayWrite(), mayGrow, mayCrossSlots, (arguments, host, to) -> {
             interpreter.run(script, arguments, keys, host, to);
-            script.habits().ran(run.isLocal(), interpreter.wasShort() && !(cluster && run.hasStrayed()));
+            script.habits().ran(run.isLocal(), interpreter.wasShort() && !(cluster && run.hasStrayed()), run.keepsAll());
         });
     }
 
@@ -573,6 +574,11 @@ public final class ScriptRunner {
         return node.access()
                 .refusalInScript(Client.of(call), call.database().number(), spec, command, execution.nowMs());
     }
+
+    /** The slots of the database that the script has selected. */
+    Keyspace keyspace() {
+return call.keyspace();
+}
 
     boolean isFollowing() {
         return databases.isFollowing();

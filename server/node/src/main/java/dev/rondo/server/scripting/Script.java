@@ -95,6 +95,7 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
     public static final class Habits {
         private volatile boolean isLocal;
         private volatile boolean isShort;
+        private volatile boolean keepsAll;
 
         /**
          * Records a run of the script.
@@ -102,8 +103,12 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
          * @param keptToOneSlot whether the run touched at most one slot
          * @param wasShort whether the run took little time and, in a cluster, touched only the slots of the keys that
          *     its command names
+         * @param keptAll whether the run occupied all slots
          */
-        public void ran(boolean keptToOneSlot, boolean wasShort) {
+        public void ran(boolean keptToOneSlot, boolean wasShort, boolean keptAll) {
+if (keepsAll != keptAll) {
+keepsAll = keptAll;
+}
             if (isLocal != keptToOneSlot) {
                 isLocal = keptToOneSlot;
             }
@@ -119,7 +124,12 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
 
         /** Whether the script has run, and will probably end before anybody has to wait for it. */
         public boolean isShort() {
-            return isShort;
+            return isShort && !keepsAll;
         }
+
+        /** Whether the last run occupied all slots. Two such runs at once would wait for each other. */
+        public boolean keepsAll() {
+return keepsAll;
+}
     }
 }

@@ -1,6 +1,5 @@
 package dev.rondo.server.command;
 
-import java.util.Arrays;
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.DatabaseEffects;
@@ -26,6 +25,7 @@ import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -343,8 +343,8 @@ public final class Call extends Invocation {
         }
         if (dirty && !explicitEffects && !isApplying()) {
             if (isInGroup()) {
- effectBudget.count(arguments());
-}
+                effectBudget.count(arguments());
+            }
             changes.of(Objects.requireNonNull(effectSlot))
                     .add(
                             0,
@@ -773,9 +773,9 @@ public final class Call extends Invocation {
                 home.remove(stored, stamp(home)); // it may be missing because the copy is not complete yet
             } else if (home.deletions().mayOthersHaveMore()) {
                 home.remove(stored, stamp(home));
-byte[][] effect = DatabaseEffects.of(prefix(), KeyExpiry.DEL, key);
-effectBudget.count(effect);
-changes.of(home).add(0, effect, home.database());
+                byte[][] effect = DatabaseEffects.of(prefix(), KeyExpiry.DEL, key);
+                effectBudget.count(effect);
+                changes.of(home).add(0, effect, home.database());
             }
             return false;
         }

@@ -29,7 +29,7 @@ public final class Maintenance {
     private Set<Place> partlyExpired = new HashSet<>();
 
     Maintenance(Call call, EffectBudget budget) {
-this.budget = budget;
+        this.budget = budget;
         this.call = call;
     }
 

@@ -1,8 +1,8 @@
 package dev.rondo.server.commit;
 
-import java.util.List;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandGroup;
@@ -9,9 +8,9 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.GroupRole;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
@@ -407,9 +406,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
                 runner.awaitLease();
                 if (keys == null || keys.length == 0) {
                     busy = missingSlot(spec);
-if (busy == null && readsAllSlots(spec, command)) {
-busy = keepAll(runner.keyspace());
-}
+                    if (busy == null && readsAllSlots(spec, command)) {
+                        busy = keepAll(runner.keyspace());
+                    }
                     if (busy == null) {
                         runner.execute(spec, command, reply);
                         return null;
@@ -430,7 +429,7 @@ busy = keepAll(runner.keyspace());
                     }
                 }
             } catch (CommandException e) {
-return "-" + e.getMessage();
+                return "-" + e.getMessage();
             } catch (SlotParkedException e) {
                 reply.truncate(start);
                 busy = e.slot();

@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -15,6 +14,7 @@ import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.GroupRole;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -458,13 +458,16 @@ public final class ScriptRunner {
         Set<ScriptFlag> flags = script.flags();
         boolean mayGrow = flags != null && flags.contains(ScriptFlag.ALLOW_OOM);
         boolean mayCrossSlots = flags == null || flags.contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        if (!lanes.isFirst(this) && (script.habits().keepsAll() || mayCrossSlots && !script.habits().isLocal())) {
+        if (!lanes.isFirst(this)
+                && (script.habits().keepsAll()
+                        || mayCrossSlots && !script.habits().isLocal())) {
             throw new OtherLaneException();
         }
         ScriptRun run = ScriptRun.of(call);
         run(onlyReads || !script.mayWrite(), mayGrow, mayCrossSlots, (arguments, host, to) -> {
             interpreter.run(script, arguments, keys, host, to);
-            script.habits().ran(run.isLocal(), interpreter.wasShort() && !(cluster && run.hasStrayed()), run.keepsAll());
+            script.habits()
+                    .ran(run.isLocal(), interpreter.wasShort() && !(cluster && run.hasStrayed()), run.keepsAll());
         });
     }
 
@@ -577,8 +580,8 @@ public final class ScriptRunner {
 
     /** The slots of the database that the script has selected. */
     Keyspace keyspace() {
-return call.keyspace();
-}
+        return call.keyspace();
+    }
 
     boolean isFollowing() {
         return databases.isFollowing();

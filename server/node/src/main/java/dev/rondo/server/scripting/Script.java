@@ -106,9 +106,9 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
          * @param keptAll whether the run occupied all slots
          */
         public void ran(boolean keptToOneSlot, boolean wasShort, boolean keptAll) {
-if (keepsAll != keptAll) {
-keepsAll = keptAll;
-}
+            if (keepsAll != keptAll) {
+                keepsAll = keptAll;
+            }
             if (isLocal != keptToOneSlot) {
                 isLocal = keptToOneSlot;
             }
@@ -129,7 +129,7 @@ keepsAll = keptAll;
 
         /** Whether the last run occupied all slots. Two such runs at once would wait for each other. */
         public boolean keepsAll() {
-return keepsAll;
-}
+            return keepsAll;
+        }
     }
 }

@@ -35,8 +35,7 @@ public final class RaftCommits implements CommitMode {
     private static final Logger log = LoggerFactory.getLogger(RaftCommits.class);
     public static final String UNKNOWN_OUTCOME =
             "NOQUORUM The write was applied here, but no majority has confirmed it in time" + MAY_OR_MAY_NOT + "last.";
-    private static final String UNDONE =
-            "ERR A fault has aborted the request, and all its changes were undone.";
+    private static final String UNDONE = "ERR A fault has aborted the request, and all its changes were undone.";
     /** The number of an aborted change whose slot does not fit into a record. */
     private static final long TOO_LARGE = -1;
     /** The size of a record with a whole slot, in relation to the largest request. */

@@ -1,6 +1,5 @@
 package dev.rondo.server.types.generic;
 
-import dev.rondo.server.commit.Effects;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
@@ -11,6 +10,7 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.command.PartialSort;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.Sortable;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.encoding.ScoreText;

@@ -1,6 +1,5 @@
 package dev.rondo.server.types.hash;
 
-import dev.rondo.server.commit.Effects;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
@@ -8,6 +7,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.types.hash.FieldOptions.Option;
@@ -109,7 +109,10 @@ final class CombinedHashCommands {
         if (found == null || !options.has(Option.KEEPTTL)) {
             return 1;
         }
-        return options.fields().stream().mapToLong(((HashValue) found.value())::expiryOf).distinct().count();
+        return options.fields().stream()
+                .mapToLong(((HashValue) found.value())::expiryOf)
+                .distinct()
+                .count();
     }
 
     private static boolean isForbidden(@Nullable Entry found, FieldOptions options) {

@@ -1,6 +1,5 @@
 package dev.rondo.server.types.set;
 
-import dev.rondo.server.commit.Effects;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
@@ -14,6 +13,7 @@ import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.command.RandomPicks;
 import dev.rondo.server.command.Scan;
 import dev.rondo.server.command.ScanOptions;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;

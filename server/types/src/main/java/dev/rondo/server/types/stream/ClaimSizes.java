@@ -31,8 +31,8 @@ final class ClaimSizes {
     }
 
     long entries() {
-return entries;
-}
+        return entries;
+    }
 
     /** Rejects the command unless there is room for the effects. */
     void require(Call call, byte[] key, StreamGroup group, byte[] consumer) {

@@ -1,7 +1,5 @@
 package dev.rondo.server.types.stream;
 
-import java.util.HashSet;
-import java.util.Set;
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.types.stream.StreamCommands.check;
 import static java.util.Objects.requireNonNull;
@@ -16,8 +14,10 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -155,8 +155,8 @@ final class StreamClaimCommands {
         long minIdleMs = minIdleMs(call, "XCLAIM");
         Claim claim = Claim.parse(call);
         if (!call.isApplying()) {
-claim.sizes(group).require(call, call.argument(1), group, call.argument(3));
-}
+            claim.sizes(group).require(call, call.argument(1), group, call.argument(3));
+        }
         Claims claims = new Claims(call, entry, group);
         setOn(call, stream, group, claim, claims);
         StreamConsumer consumer = claims.consumer(call.argument(3));
@@ -268,11 +268,11 @@ claim.sizes(group).require(call, call.argument(1), group, call.argument(3));
             StreamId id = entry.id();
             if (!stream.contains(id)) {
                 gone.add(id);
-sizes.add(id, entry.deliveries());
+                sizes.add(id, entry.deliveries());
                 left--;
             } else if (entry.isIdle(minIdleMs, nowMs)) {
                 claimed.add(id);
-sizes.add(id, entry.deliveries());
+                sizes.add(id, entry.deliveries());
                 left--;
             }
             return true;

@@ -1,8 +1,5 @@
 package dev.rondo.server.types.stream;
 
-import org.jspecify.annotations.Nullable;
-import java.util.IntSummaryStatistics;
-import java.util.stream.Stream;
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.types.stream.StreamCommands.check;
 
@@ -15,9 +12,12 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.keyspace.Entry;
 import java.util.ArrayList;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that delete entries by their ids. Their effects are XACK and XDEL, which every replica knows. */
 final class StreamDeleteCommands {

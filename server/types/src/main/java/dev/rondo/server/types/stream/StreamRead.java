@@ -1,7 +1,5 @@
 package dev.rondo.server.types.stream;
 
-import java.util.HashSet;
-import java.util.Set;
 import static dev.rondo.server.types.stream.StreamCommands.check;
 
 import dev.rondo.server.command.Arguments;
@@ -14,8 +12,10 @@ import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -247,8 +247,8 @@ final class StreamRead implements KeyWait.Taker {
     /** Replies with the requested entries of the streams in locked slots. Returns false if there are none. */
     private boolean serve(Call call) {
         if (options.group != null && options.consumer != null) {
-requireEffectRoom(call, options.group, options.consumer);
-}
+            requireEffectRoom(call, options.group, options.consumer);
+        }
         ReplyWriter reply = call.reply();
         int mark = reply.mark();
         int served = 0;

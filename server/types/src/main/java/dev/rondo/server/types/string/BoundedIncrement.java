@@ -207,7 +207,6 @@ final class BoundedIncrement {
         } else if (persist && hadExpiry) {
             call.event(EventClass.GENERIC, "persist", key);
         }
-        StringCommands.propagateSet(
-                call, key, text, expires ? expireAtMs : Entry.NO_EXPIRY, !persist);
+        StringCommands.propagateSet(call, key, text, expires ? expireAtMs : Entry.NO_EXPIRY, !persist);
     }
 }

@@ -140,8 +140,8 @@ final class HyperLogLogCommands {
             update = sketch.add(call.argument(at), maxSparseBytes(call));
             changed |= update == Update.DONE;
             if (!wasDense && denseFrom == 0 && sketch.isDense()) {
-denseFrom = at + 1;
-}
+                denseFrom = at + 1;
+            }
         }
         int added = update == Update.CORRUPT ? at - 1 : at;
         if (changed) {

@@ -75,6 +75,7 @@ public final class PieceCommands {
         }
         if (index == count) {
             long expireAtMs = call.agreedNowMs() + LIFETIME_MS;
+            call.requireEffectRoom(staging, 2, 0);
             call.requireRoomToCopy((long) pieces.size() * DumpPayload.PIECE_BYTES);
             if (index == 0) {
                 discard(call, staging);

@@ -163,9 +163,11 @@ final class StreamClaimCommands {
         StreamReply reply = new StreamReply(call.reply());
         int mark = call.reply().mark();
         int claimed = 0;
-        for (StreamId id : claim.ids) {
+        int known = countConsecutive(stream, claim.ids);
+        for (int i = 0; i < claim.ids.size(); i++) {
+            StreamId id = claim.ids.get(i);
             PendingEntry pending = group.pending().find(id);
-            boolean exists = stream.contains(id);
+            boolean exists = i < known || stream.contains(id);
             if (!exists && pending != null) {
                 group.acknowledge(id);
                 claims.drop(id);
@@ -181,6 +183,22 @@ final class StreamClaimCommands {
         }
         call.reply().arrayAt(mark, claimed);
         claims.end();
+    }
+
+    /**
+     * Counts the first ids that are neighbours in the stream, as in the effect of an XREADGROUP. A search for each one
+     * would make the replay several times slower than the command.
+     */
+    private static int countConsecutive(StreamValue stream, List<StreamId> ids) {
+        int[] count = {0};
+        if (ids.size() > 1) {
+            stream.forEach(
+                    ids.get(0),
+                    StreamId.MAX,
+                    false,
+                    entry -> entry.id().equals(ids.get(count[0])) && ++count[0] < ids.size());
+        }
+        return count[0];
     }
 
     /**

@@ -1,0 +1,72 @@
+package dev.rondo.server;
+
+import static dev.rondo.server.LargeEffectsTest.addPendingEntries;
+import static dev.rondo.server.LargeEffectsTest.claimAll;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.rondo.server.config.StartException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The cases of {@link LargeEffectsTest} in their real sizes, for each way that an effect can take. */
+@Tag("soak")
+class HugeEffectsTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    /** A Raft log gets a claim just below its limit. */
+    @ParameterizedTest
+    @CsvSource({"no, raft, 32000", "yes, raft, 32000", "yes, async, 70000"})
+    void replicasGetThemWithoutAFailover(String isSharded, String mode, int nameBytes) throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(3, "cluster-enabled " + isSharded, "commit-mode " + mode)) {
+            RondoServer primary = cluster.primaryOf("s");
+            Object pending;
+            try (WireClient client = WireClient.to(primary.port())) {
+                pending = claimAndExpire(client, nameBytes);
+            }
+            assertEquals(primary, cluster.primaryOf("s"));
+            primary.close();
+            assertHas(pending, cluster.primaryOf("s"));
+        }
+    }
+
+    @Test
+    void theAofGetsThem(@TempDir Path folder) throws StartException {
+        Object pending;
+        try (RondoServer server = PlainNode.on(folder, "appendonly", "yes", "auto-aof-rewrite-percentage", "0");
+                WireClient client = WireClient.to(server.port())) {
+            pending = claimAndExpire(client, 70_000);
+        }
+        try (RondoServer server = PlainNode.on(folder, "appendonly", "yes")) {
+            assertHas(pending, server);
+        }
+    }
+
+    /** Claims 2,000 entries, and lets 140 fields with names of 1 MB expire together. Returns the pending entries. */
+    private static Object claimAndExpire(WireClient client, int nameBytes) {
+        addPendingEntries(client);
+        assertInstanceOf(List.class, claimAll(client, nameBytes));
+        String deadline = Long.toString(System.currentTimeMillis() + 20_000);
+        IntStream.range(0, 140)
+                .forEach(i -> assertEquals(
+                        1L,
+                        client.call("HSETEX", "{s}h", "PXAT", deadline, "FIELDS", "1", i + "x".repeat(1 << 20), "v")));
+        await().atMost(PATIENCE).until(() -> client.call("DBSIZE").equals(1L));
+        return client.call("XPENDING", "s", "g");
+    }
+
+    private static void assertHas(Object pending, RondoServer server) {
+        try (WireClient client = WireClient.to(server.port())) {
+            assertEquals(pending, client.call("XPENDING", "s", "g"));
+            assertEquals(1L, client.call("DBSIZE"));
+        }
+    }
+}

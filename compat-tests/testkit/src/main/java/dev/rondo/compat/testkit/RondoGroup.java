@@ -20,6 +20,10 @@ public final class RondoGroup implements AutoCloseable {
 
     private final List<ServerProcess> nodes = new ArrayList<>();
 
+    private IntFunction<ServerProcess> launch = port -> {
+        throw new IllegalStateException("the caller starts the nodes of this group");
+    };
+
     private RondoGroup() {}
 
     /** Starts all nodes at once, and waits until the group is whole. */
@@ -37,13 +41,14 @@ public final class RondoGroup implements AutoCloseable {
         RondoGroup group = new RondoGroup();
         List<Integer> ports = RondoNodes.freePorts(size);
         List<Integer> seeds = ports.stream().map(RondoNodes::busPort).toList();
+        group.launch = port -> {
+            List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no"));
+            all.addAll(SlotOwners.DIRECTIVE);
+            all.addAll(options.apply(port));
+            return RondoNodes.launch(commandLine, port, seeds, TestedCommitMode.addTo(all));
+        };
         try {
-            for (int port : ports) {
-                List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no"));
-                all.addAll(SlotOwners.DIRECTIVE);
-                all.addAll(options.apply(port));
-                group.nodes.add(RondoNodes.launch(commandLine, port, seeds, TestedCommitMode.addTo(all)));
-            }
+            ports.forEach(port -> group.nodes.add(group.launch.apply(port)));
             return group.awaitWhole();
         } catch (RuntimeException e) {
             group.close();
@@ -89,6 +94,14 @@ public final class RondoGroup implements AutoCloseable {
                 List.of("raft_pending:", "raft_replicas_in_sync:" + (running().count() - 1));
         return await(() -> running().findAny().map(any -> this).filter(any -> running()
                 .allMatch(node -> info(node).containsAll(whole))));
+    }
+
+    /** Starts one more node, and waits until it is in sync. */
+    public ServerProcess addNode() {
+        ServerProcess node = launch.apply(RondoNodes.freePort());
+        nodes.add(node);
+        awaitWhole();
+        return node;
     }
 
     /** Restarts a killed or stopped node with the same folder and port, and waits until it answers. */

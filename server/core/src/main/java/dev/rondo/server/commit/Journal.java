@@ -42,6 +42,19 @@ public interface Journal {
      */
     void replaced(Slot slot, long flushedUpTo, List<byte[]> keys);
 
+    /** As {@link #replaced}, for a large value of a full sync. See {@link #lacksValue}. */
+    default void arrived(Slot slot, byte[] key) {
+        replaced(slot, 0, List.of(key));
+    }
+
+    /**
+     * Whether a restart would lose a value that has {@link #arrived}. The slot must not move here meanwhile.
+     * Needs no lock.
+     */
+    default boolean lacksValue(Slot slot) {
+        return false;
+    }
+
     /** Called after all keys of the slot were removed. */
     void cleared(Slot slot);
 
@@ -70,6 +83,17 @@ public interface Journal {
             public void replaced(Slot slot, long flushedUpTo, List<byte[]> keys) {
                 first.replaced(slot, flushedUpTo, keys);
                 second.replaced(slot, flushedUpTo, keys);
+            }
+
+            @Override
+            public void arrived(Slot slot, byte[] key) {
+                first.arrived(slot, key);
+                second.arrived(slot, key);
+            }
+
+            @Override
+            public boolean lacksValue(Slot slot) {
+                return first.lacksValue(slot) || second.lacksValue(slot);
             }
 
             @Override

@@ -346,7 +346,7 @@ public final class ClusterService implements AutoCloseable {
     }
 
     private void reportMemory() {
-        if (memoryReporter.hasNews()) {
+        if (memoryReporter.hasNews() || heldSlots.awaitsDisk()) {
             bus().inventoryChanged();
         }
     }

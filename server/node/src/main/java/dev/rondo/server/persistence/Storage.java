@@ -401,10 +401,10 @@ public final class Storage {
         }
     }
 
-    /** Completes an AOF that was just switched on, since the next start would load an older one, or none. */
+    /** Completes an AOF that was just switched on or lacks a value, since the next start would miss keys. */
     private void endLog() throws IOException {
         try {
-            while (savesAtEnd() && aof.isBeginning() && !aof.rewrites().run()) {
+            while (savesAtEnd() && aof.awaitsBase() && !aof.rewrites().run()) {
                 writer.cancel(); // another file was begun in between
             }
         } finally {
@@ -412,9 +412,9 @@ public final class Storage {
         }
     }
 
-    /** Whether {@link #close} saves the keys: to a snapshot, or to the first base file of an AOF. */
+    /** Whether {@link #close} saves the keys: to a snapshot, or to a base file that the AOF needs. */
     public boolean savesAtEnd() {
-        return !isLoading && lastSnapshot != LastSnapshot.NEVER && (wantsSnapshot() || aof.isBeginning());
+        return !isLoading && lastSnapshot != LastSnapshot.NEVER && (wantsSnapshot() || aof.awaitsBase());
     }
 
     private boolean wantsSnapshot() {

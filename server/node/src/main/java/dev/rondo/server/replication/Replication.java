@@ -39,6 +39,7 @@ import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.replication.stream.ReplicationMessages;
 import dev.rondo.server.replication.stream.ReplicationTransport;
+import dev.rondo.server.replication.stream.StreamReader;
 import dev.rondo.server.replication.stream.Streams;
 import dev.rondo.server.replication.verify.DigestScan;
 import dev.rondo.server.replication.verify.ReplicaDigest;
@@ -239,8 +240,18 @@ public final class Replication implements SlotHistory, AutoCloseable {
         }
     }
 
+    /** See {@link Journal#lacksValue}. */
+    public boolean diskLacksValue(Slot slot) {
+        return journal.lacksValue(slot);
+    }
+
     private void acknowledge(PeerStream stream, Acknowledgement message) {
-        message.getDroppedMap().forEach((slot, behind) -> endSubscription(stream, slot, behind));
+        message.getDroppedMap().forEach((slot, behind) -> {
+            if (behind != StreamReader.UNSAVED) {
+                endSubscription(stream, slot, behind);
+            }
+        });
+        stream.noteDropped(message.getOffset(), message.getDroppedMap());
         stream.acknowledge(message.getOffset()); // after endFeed, so that ended subscriptions don't count
         acknowledged.forEach(Runnable::run);
         if (stream.hasReachedAwaited()) {

@@ -25,6 +25,8 @@ public final class SimulatedDisk implements AofJournal.Target {
 
     private final List<Unit> units = new ArrayList<>();
 
+    public int lastBase;
+
     @Override
     public boolean isOn() {
         return true;
@@ -50,7 +52,7 @@ public final class SimulatedDisk implements AofJournal.Target {
 
     @Override
     public boolean hasBase(int number) {
-        return number == 0;
+        return number <= lastBase;
     }
 
     @Override

@@ -26,7 +26,7 @@ final class Budget {
     /** The memory of a small container without its content. */
     private static final int CONTAINER_BYTES = 80;
 
-    private static final int REFERENCES_BYTES = 3 * ObjectSize.REFERENCE;
+    private static final int REFERENCES_BYTES = 2 * ObjectSize.REFERENCE;
 
     private final LongConsumer workingRoom;
     private final LongConsumer dataRoom;

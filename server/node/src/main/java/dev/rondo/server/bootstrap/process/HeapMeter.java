@@ -44,6 +44,9 @@ public final class HeapMeter implements AutoCloseable {
     /** While the heap counts as full, the meter asks this often for a collection, unless there was one anyway. */
     static final long REMEASURE_NS = TimeUnit.MINUTES.toNanos(5);
 
+    /** The first time comes sooner if the surplus is large. A huge value is such a surplus, but only while it loads. */
+    static final long CONFIRM_NS = TimeUnit.SECONDS.toNanos(2);
+
     /** The names that different collectors give to a collection of all objects. */
     private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
 
@@ -56,6 +59,7 @@ public final class HeapMeter implements AutoCloseable {
     private int collections; // guarded by this
     private long measuredAtNs = System.nanoTime(); // or when a measurement was asked for; guarded by this
     private long measuredWithBytes; // the size of the data then; guarded by this
+    private boolean hasAsked; // for a collection, since the heap became full; guarded by this
     private final NotificationListener listener =
             (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
     private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
@@ -127,12 +131,15 @@ public final class HeapMeter implements AutoCloseable {
         long usedBytes = memory.usedBytes();
         long dataBytes = memory.dataBytes();
         boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
+        hasAsked &= memory.isHeapFull();
+        long pauseNs = !hasAsked && minSurplus() > 2 * assumedSurplus() ? CONFIRM_NS : REMEASURE_NS;
         if (measuredWithBytes - dataBytes > Math.max(dataBytes, assumedSurplus())) {
             Arrays.fill(surplus, assumedSurplus());
             measuredWithBytes = 0;
         } else if (isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
             surplus[collections % COLLECTIONS] = assumedSurplus(); // the next measurement replaces it
-        } else if (memory.isHeapFull() && nowNs - measuredAtNs >= REMEASURE_NS) {
+        } else if (memory.isHeapFull() && nowNs - measuredAtNs >= pauseNs) {
+            hasAsked = true;
             measuredAtNs = nowNs;
             memory.requestPurge();
         }

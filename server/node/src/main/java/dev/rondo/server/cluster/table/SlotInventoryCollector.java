@@ -28,6 +28,8 @@ public final class SlotInventoryCollector {
      */
     public volatile BooleanSupplier areKept = () -> false;
 
+    private volatile boolean awaitsDisk;
+
     public SlotInventoryCollector(Replication replication) {
         this.replication = replication;
         this.states = replication.states();
@@ -36,7 +38,13 @@ public final class SlotInventoryCollector {
     public SlotInventory slotInventory() {
         Census census = new Census();
         states.forEach(census::add);
+        awaitsDisk = census.hasLeftOut;
         return census.result();
+    }
+
+    /** Whether the last report has left out a replica that was not on disk yet, and must be repeated. Any thread. */
+    public boolean awaitsDisk() {
+        return awaitsDisk;
     }
 
     /** Collects the slots for one report, in ascending order. */
@@ -58,6 +66,7 @@ public final class SlotInventoryCollector {
         private final boolean onlyAcknowledged = replication.requiresConfirmation();
         private final boolean isAlone = replication.isAlone();
         private long lastTerm;
+        private boolean hasLeftOut;
 
         void add(SlotState state) {
             if (state.phase() == Phase.ABSENT && !state.hasOldEntries()) {
@@ -82,7 +91,8 @@ public final class SlotInventoryCollector {
                             restored.set(i, state.isOnlyFromDisk());
                         }
                     }
-                    case HANDING_OVER, IN_SYNC, ORPHANED -> holdReplica(inSync, state); // the new primary may serve it
+                    case IN_SYNC -> addInSync(state);
+                    case HANDING_OVER, ORPHANED -> holdReplica(inSync, state); // the new primary may serve it
                     case LOST, MERGING -> hold(unmerged, state);
                     case MISSING, SYNCING -> addIncomplete(state);
                     case ABSENT -> {}
@@ -95,6 +105,14 @@ public final class SlotInventoryCollector {
                         : slot.position().lastVersion();
             } finally {
                 slot.unlock();
+            }
+        }
+
+        private void addInSync(SlotState state) {
+            if (replication.diskLacksValue(state.slot())) {
+                hasLeftOut = true;
+            } else {
+                holdReplica(inSync, state);
             }
         }
 

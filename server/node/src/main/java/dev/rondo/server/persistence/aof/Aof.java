@@ -396,6 +396,11 @@ public final class Aof implements AofJournal.Target {
         return isOn() || config.get(Config.APPEND_ONLY);
     }
 
+    /** Whether the AOF lacks some or all keys until it gets a new base file. */
+    public boolean awaitsBase() {
+        return isBeginning() || isOn() && rewrites.isNeeded();
+    }
+
     /** Whether the configuration asks for an AOF that has no base file yet. A restart would not find the keys. */
     public boolean isBeginning() {
         return config.get(Config.APPEND_ONLY) && !(isInUse && isOn());

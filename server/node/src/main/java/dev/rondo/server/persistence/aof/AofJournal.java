@@ -78,6 +78,12 @@ public final class AofJournal implements Journal, BaseListener {
      */
     static final long NOBODY_DELETED = 1;
 
+    /** The version of a DEL for a key that only the next base file has. It is older than every write too. */
+    static final long LEFT_OUT = 2;
+
+    /** The array of a payload doubles while it grows, and is then copied. */
+    private static final int MEMORY_PER_PAYLOAD_BYTE = 4;
+
     /** A larger collection is compressed, because it must fit into one argument of a command. */
     private static final long MAX_UNCOMPRESSED_BYTES = 64L << 20;
 
@@ -99,6 +105,9 @@ public final class AofJournal implements Journal, BaseListener {
 
     /** For each slot, the number of the first base file that is complete after a fault; 0 if there was none. */
     private final int[] neededBase = new int[KeySlot.SLOTS];
+
+    /** The same for values that were {@link #LEFT_OUT}. */
+    private final int[] baseWithValues = new int[KeySlot.SLOTS];
 
     /**
      * Writes to an AOF.
@@ -252,6 +261,27 @@ public final class AofJournal implements Journal, BaseListener {
         }
         addStates(unit, slot, keys);
         log.append(unit);
+    }
+
+    /** Leaves a huge value to the next base file. A restart would have its commands in memory beside the value. */
+    @Override
+    public void arrived(Slot slot, byte[] key) {
+        long maxBytes = Math.min(MAX_UNCOMPRESSED_BYTES, slot.memory().spareBytes() / MEMORY_PER_PAYLOAD_BYTE);
+        if (!log.isOn() || Footprint.of(Objects.requireNonNull(slot.find(key))) <= maxBytes) {
+            replaced(slot, 0, List.of(key));
+            return;
+        }
+        int base = log.requireNewBase();
+        neededBase[slot.index()] = base;
+        baseWithValues[slot.index()] = base;
+        Changed unit = new Changed(note(slot, 0));
+        unit.delete(LEFT_OUT, List.of(key));
+        log.append(unit);
+    }
+
+    @Override
+    public boolean lacksValue(Slot slot) {
+        return log.isOn() && !log.hasBase(baseWithValues[slot.index()]);
     }
 
     private static Map<Integer, List<byte[]>> byDatabase(List<byte[]> keys) {

@@ -65,6 +65,11 @@ public final class AofRewrites {
         return needed;
     }
 
+    /** Whether a snapshot that was required is not in use yet. */
+    boolean isNeeded() {
+        return neededBase > lastBase;
+    }
+
     /** As {@link AofJournal.Target#hasBase}. */
     boolean hasBase(int number) {
         return lastBase >= number;
@@ -139,7 +144,7 @@ public final class AofRewrites {
     /** Starts a rewrite if an AOF that is on has grown enough, or lacks something. No snapshot may be in progress. */
     void runIfDue() {
         AofFailure failure = aof.failure();
-        boolean lacksSomething = neededBase > lastBase || failure != null && failure.needsNewBase();
+        boolean lacksSomething = isNeeded() || failure != null && failure.needsNewBase();
         boolean mustShrink = hasGrown() && isAgo(pauseNs(failedInARow.get()));
         if (isScheduled || mustShrink || lacksSomething && mayTry()) {
             runInBackground();

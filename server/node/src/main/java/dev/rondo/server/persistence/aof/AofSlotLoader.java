@@ -130,6 +130,10 @@ public final class AofSlotLoader implements LoadedContent {
             throw new IOException("at offset " + logged.offset() + " the log contains the unknown command "
                     + Ascii.string(command[0]));
         }
+        if (version == AofJournal.LEFT_OUT) { // later effects must not build a part of the value
+            lost.lose(database, spec, command);
+            return;
+        }
         if (!lost.admits(database, spec, command)
                 || replay.apply(slot, version, nowMs, DatabaseEffects.of(database, command))) {
             return;

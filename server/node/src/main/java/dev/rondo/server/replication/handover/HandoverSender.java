@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * Hands slots over to the new primaries that the slot table names:
  *
  * <ol>
- *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time.
+ *   <li>The new primary catches up until its backlog is small, so that clients wait only for a short time. Its
+ *       AOF must have all values of the slot.
  *   <li>The slot is parked, and the new primary is asked to take it. The question is repeated until there is an answer.
  *   <li>The new primary continues the sequence of effects after the old primary's last one.
  * </ol>
@@ -191,11 +192,25 @@ public final class HandoverSender {
                 each.remove();
                 count(null, stream);
             } else if (hasCaughtUp(next.getValue(), nowNs)) {
-                progress |= handOverUnlessOccupied(each, next.getKey(), stream);
+                if (stream.isUnsaved(next.getKey().index())) {
+                    askForDisk(next, nowNs);
+                } else {
+                    progress |= handOverUnlessOccupied(each, next.getKey(), stream);
+                }
             }
         }
         readyByPeer.keySet().forEach(PeerStream::wantAnswer); // only an answer shows that a peer has caught up
         return progress;
+    }
+
+    /** Only an acknowledgement tells that the peer's disk has the slot, and only a record causes one. */
+    private void askForDisk(Map.Entry<Slot, Ready> waiting, long nowNs) {
+        PeerStream stream = waiting.getValue().stream;
+        if (nowNs - waiting.getValue().sinceNs > ANSWER_TIMEOUT_NS) {
+            record.begin(RecordKind.SYNC_ENTRIES).number(waiting.getKey().index());
+            record.end();
+            waiting.setValue(new Ready(stream, stream.append(record), nowNs));
+        }
     }
 
     private boolean hasCaughtUp(Ready next, long nowNs) {

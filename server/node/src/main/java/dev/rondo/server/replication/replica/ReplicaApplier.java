@@ -166,6 +166,9 @@ public final class ReplicaApplier {
             record.reader().drop(slot, record.end());
             return;
         }
+        if (kind != RecordKind.EFFECTS && journal.lacksValue(state.slot())) {
+            record.reader().unsavedWhile(slot, () -> journal.lacksValue(state.slot()));
+        }
         if (kind == RecordKind.UNFOLLOW) {
             record.reader().undrop(slot);
         } else if (!applied) {
@@ -261,7 +264,7 @@ public final class ReplicaApplier {
             KeyState.of(whole).applyTo(slot);
             state.updateReservation();
             doubtful.came(slot, whole.key());
-            journal.replaced(slot, 0, List.of(whole.key()));
+            journal.arrived(slot, whole.key());
         }
     }
 

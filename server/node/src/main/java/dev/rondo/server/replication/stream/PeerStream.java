@@ -2,6 +2,7 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,7 @@ public final class PeerStream implements AutoCloseable {
     private boolean overflowed;
 
     private volatile long acknowledged;
+    private volatile Map<Integer, Long> dropped = Map.of();
     private volatile long acknowledgedAtNs;
 
     /** Whether the peer lacks records. If so, it has those from before {@link #behindSinceNs}. Written under this. */
@@ -359,6 +361,18 @@ public final class PeerStream implements AutoCloseable {
         if (mayBeHeldUp && senderIdle) {
             wake();
         }
+    }
+
+    /** Keeps the slots that an acknowledgement names, unless it is outdated. */
+    public void noteDropped(long offset, Map<Integer, Long> slots) {
+        if (offset >= acknowledged) {
+            dropped = slots;
+        }
+    }
+
+    /** Whether the last acknowledgement has said that the peer's disk lacks a value of the slot. */
+    public boolean isUnsaved(int slot) {
+        return dropped.getOrDefault(slot, -1L) == StreamReader.UNSAVED;
     }
 
     /** Breaks the stream, because the peer can't follow it. */

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * for {@link #drop}, {@link #undrop}, {@link #await}, {@link #applied} and {@link #acknowledgement}.
  */
 public final class StreamReader {
+    /** Stands for an offset among the dropped slots of an acknowledgement; see {@link #unsavedWhile}. */
+    public static final long UNSAVED = 0;
+
     /** Takes the records of one message. */
     public interface Receiver extends Consumer<RecordReader> {
         /**
@@ -40,6 +44,8 @@ public final class StreamReader {
      * subscriptions.
      */
     private final Map<Integer, Long> dropped = new TreeMap<>(); // guarded by this
+
+    private final Map<Integer, BooleanSupplier> unsaved = new TreeMap<>(); // by slot; guarded by this
 
     /** The slot of a record that waits, and the time since when it waits. */
     private record Waiting(Slot slot, long sinceNs) {}
@@ -95,6 +101,11 @@ public final class StreamReader {
         dropped.remove(slot);
     }
 
+    /** While the condition holds, acknowledgements say that the disk lacks a value of the slot. Any thread. */
+    public synchronized void unsavedWhile(int slot, BooleanSupplier condition) {
+        unsaved.put(slot, condition);
+    }
+
     /** Notes that the record before the offset {@code end} waits until no script reads its slot. */
     public synchronized void await(Slot slot, long end, long nowNs) {
         waiting.put(end, new Waiting(slot, nowNs));
@@ -124,7 +135,13 @@ public final class StreamReader {
      */
     public synchronized ReplicationControl acknowledgement() {
         long end = waiting.isEmpty() ? offset : Math.min(offset, waiting.firstKey() - 1);
-        return ReplicationMessages.acknowledge(streamId, end, dropped);
+        if (unsaved.isEmpty()) {
+            return ReplicationMessages.acknowledge(streamId, end, dropped);
+        }
+        unsaved.values().removeIf(condition -> !condition.getAsBoolean());
+        Map<Integer, Long> named = new TreeMap<>(dropped);
+        unsaved.keySet().forEach(slot -> named.putIfAbsent(slot, UNSAVED));
+        return ReplicationMessages.acknowledge(streamId, end, named);
     }
 
     /** The offset up to which the stream was read. */

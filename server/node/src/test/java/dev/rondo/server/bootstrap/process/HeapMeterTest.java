@@ -192,4 +192,16 @@ class HeapMeterTest {
         hold(46);
         assertTrue(memory.isHeapFull());
     }
+
+    @Test
+    void aHugeValueThatWasMeasuredWhileItArrivedIsMeasuredAgain() {
+        for (int i = 0; i < 3; i++) {
+            meter.collected(60 * MB, () -> 60 * MB);
+        }
+        hold(40);
+        meter.forgetOutdated(System.nanoTime() + HeapMeter.CONFIRM_NS);
+        assertTrue(memory.takePurgeRequest());
+        meter.forgetOutdated(System.nanoTime() + 3 * HeapMeter.CONFIRM_NS);
+        assertFalse(memory.takePurgeRequest());
+    }
 }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 /** A slot gets a full sync while clients change it. Large values go in pieces. The tests run the nodes step by step. */
 class WritesDuringFullSyncTest {
     private static final int SLOT = 77;
+    private static final String KEY_OF_SLOT = "huge1826";
     private static final int OTHER_SLOT = 78;
     private static final long NOW_MS = 1_700_000_000_000L;
     private static final long MS = 1_000_000;
@@ -58,9 +60,13 @@ class WritesDuringFullSyncTest {
     }
 
     private void publish(long epoch, List<NodeId> owners) {
+        publish(epoch, owners, owners);
+    }
+
+    private void publish(long epoch, List<NodeId> owners, List<NodeId> target) {
         SlotTable table = SlotTable.builder(epoch, List.of(primary.member, replica.member))
                 .placement(placement)
-                .owners(SLOT, owners)
+                .owners(SLOT, owners, target)
                 .born(SLOT)
                 .owners(OTHER_SLOT, List.of(primary.id(), replica.id()))
                 .born(OTHER_SLOT)
@@ -342,5 +348,42 @@ class WritesDuringFullSyncTest {
         }
         finishCopy(steps -> {});
         assertEquals(1, stats.failedSlots.sum());
+    }
+
+    private void syncAValueThatIsTooLargeForTheAof() {
+        replica.keyspace.memory().defaultLimitBytes(5L * LARGE.length());
+        write("SET " + KEY_OF_SLOT + " " + LARGE);
+        beginFullSync();
+        finishCopy(steps -> {});
+    }
+
+    @Test
+    void aReplicaWithAHugeValueCountsOnlyAfterARewriteOfItsAof() {
+        syncAValueThatIsTooLargeForTheAof();
+        assertFalse(replica.slotInventory().isInSync(SLOT));
+        replica.disk.lastBase++;
+        assertTrue(replica.slotInventory().isInSync(SLOT));
+    }
+
+    @Test
+    void aCrashBeforeThatRewriteLeavesNoPartOfTheValue() {
+        syncAValueThatIsTooLargeForTheAof();
+        write("APPEND " + KEY_OF_SLOT + " tail");
+        finishCopy(steps -> {});
+        SimulatedNode restarted = node(2);
+        replica.disk.load(restarted.keyspace, restarted.replication);
+        assertEquals(0, restarted.keyspace.slot(SLOT).size());
+        assertFalse(restarted.keyspace.slot(SLOT).wasComplete());
+    }
+
+    @Test
+    void aHandoverWaitsForThatRewrite() {
+        syncAValueThatIsTooLargeForTheAof();
+        publish(3, List.of(primary.id(), replica.id()), List.of(replica.id()));
+        IntStream.range(0, 1000).forEach(ms -> step());
+        assertTrue(primary.keyspace.slot(SLOT).isPrimary());
+        replica.disk.lastBase++;
+        IntStream.range(0, 1000).forEach(ms -> step());
+        assertTrue(replica.keyspace.slot(SLOT).isPrimary());
     }
 }

@@ -144,7 +144,7 @@ final class StreamCodec implements ValueCodec<StreamValue> {
         }
         for (int left = in.readCount(); left > 0; left--) {
             StreamConsumer consumer = readConsumer(type, group, in);
-            for (int own = in.readCount(); own > 0; own--) {
+            for (long own = in.readLength(); own != 0; own--) { // these entries have their memory already
                 readOwned(group, consumer, in);
             }
         }

@@ -53,7 +53,8 @@ class HugeEffectsTest {
     /** Claims 2,000 entries, and lets 140 fields with names of 1 MB expire together. Returns the pending entries. */
     private static Object claimAndExpire(WireClient client, int nameBytes) {
         addPendingEntries(client);
-        assertInstanceOf(List.class, claimAll(client, nameBytes));
+        Object claimed = claimAll(client, nameBytes);
+        assertInstanceOf(List.class, claimed, claimed::toString);
         String deadline = Long.toString(System.currentTimeMillis() + 20_000);
         IntStream.range(0, 140)
                 .forEach(i -> assertEquals(

@@ -236,6 +236,7 @@ public final class PieceCommands {
     private static <T> T decode(Call call, Entry staged, int lengthAt, Decoding<T> decoding) {
         ListValue pieces = Call.valueOf(staged, ListValue.class);
         long length = call.longArgument(lengthAt);
+        call.requireEffectRoom(call.argument(STAGING), 2, call.argument(PARTIAL).length); // deletions or deadlines
         boolean isDone = false;
         try {
             T result = decoding.run(new StagedPayload(call, pieces, length, call.argument(lengthAt + 1)));

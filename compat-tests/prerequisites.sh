@@ -4,7 +4,7 @@
 # A test that needs such a program has a tag. The function prepare_TAG finds or installs the program. If it can't, it
 # sets $missing to what is not tested, and to the remedy.
 
-optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm ipv6'
+optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm ipv6 mount'
 
 # Installs packages of the system, without starting any service of theirs.
 install_script='
@@ -182,6 +182,11 @@ prepare_helm() {
 
 prepare_ipv6() {
     grep -qs '^0*1 ' /proc/net/if_inet6 || missing="IPv6. This machine lacks the address ::1."
+}
+
+prepare_mount() {
+    { [ -w /dev/loop-control ] && has_programs losetup mkfs.ext4; } ||
+        missing="The soak tests with small disks. They need root, loop devices and mkfs.ext4."
 }
 
 # For tools that can't do without: require TAG...

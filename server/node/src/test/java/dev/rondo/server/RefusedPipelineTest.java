@@ -13,6 +13,7 @@ import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,8 +31,8 @@ class RefusedPipelineTest {
     /** Refuses one write, like a slot that comes to this node in the middle of a pipeline. */
     private record RefusingOnce(CommitMode inner, AtomicBoolean refusesNext) implements ForwardingCommitMode {
         @Override
-        public boolean refusesWrite(Slot slot) {
-            return refusesNext.getAndSet(false);
+        public @Nullable String writeRefusal(Slot slot) {
+            return refusesNext.getAndSet(false) ? LOG_FULL : null;
         }
     }
 

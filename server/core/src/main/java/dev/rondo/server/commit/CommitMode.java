@@ -24,7 +24,10 @@ public interface CommitMode {
     /** The end of an error for a request without any effect. It lets a gateway repeat a script. */
     String NOTHING_CHANGED = "; nothing was changed";
 
-    /** The error for a request that {@link #refusesWrite} has stopped. */
+    /** A {@link #writeRefusal} that may last until an operator makes room. */
+    String DISK_FULL = "MISCONF The disk of the primary, or of too many replicas, is full" + NOTHING_CHANGED;
+
+    /** A {@link #writeRefusal} that ends by itself. */
     String LOG_FULL = "TRYAGAIN The Raft log of this slot is full until its next checkpoint" + NOTHING_CHANGED;
 
     /** The commit path for writes without a waiting client. */
@@ -110,9 +113,9 @@ public interface CommitMode {
                 });
     }
 
-    /** Whether a request must not begin to write to the slot, because its log is full. Counts the request if so. */
-    default boolean refusesWrite(Slot slot) {
-        return false;
+    /** The error if a request must not begin to write to the slot, for lack of room in its log. Counts the error. */
+    default @Nullable String writeRefusal(Slot slot) {
+        return null;
     }
 
     /**

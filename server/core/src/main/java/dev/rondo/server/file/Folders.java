@@ -1,5 +1,6 @@
 package dev.rondo.server.file;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -7,10 +8,17 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Folders on disk. */
 public final class Folders {
+    private static final Pattern NO_ROOM = Pattern.compile("No space left|[Qq]uota exceeded|File too large");
+    private static final long NO_ROOM_BYTES = 1 << 20;
+
+    /** A file system that tells no size counts as very large. */
+    private static final long UNKNOWN_FREE_BYTES = 1L << 50;
+
     private Folders() {}
 
     /** Waits until the names of the files in a folder are on disk, so that they survive a power failure. */
@@ -26,6 +34,21 @@ public final class Folders {
         if (parent != null) {
             force(parent);
         }
+    }
+
+    /** The bytes that this process may still write to the disk of a folder. */
+    public static long freeBytes(Path folder) {
+        File file = folder.toFile(); // a FileStore would read the table of all mounts
+        long bytes = file.getUsableSpace();
+        return bytes == 0 && file.getTotalSpace() == 0 ? UNKNOWN_FREE_BYTES : bytes;
+    }
+
+    /**
+     * Whether a write into a folder has failed for lack of room. Java gives only the text of the error, which may be
+     * translated. So the free space counts too.
+     */
+    public static boolean isOutOfRoom(Path folder, IOException failure) {
+        return NO_ROOM.matcher(String.valueOf(failure.getMessage())).find() || freeBytes(folder) < NO_ROOM_BYTES;
     }
 
     /** Deletes a folder with all that is in it, if it exists. Follows no links. */

@@ -362,10 +362,14 @@ final class Admission {
             return growth;
         } else if (!commitMode.mayWrite(slot)) {
             return reject(client, spec, reply, Errors.NOT_ENOUGH_REPLICAS);
-        } else if (!commitMode.refusesWrite(slot)) {
+        }
+        String noRoom = commitMode.writeRefusal(slot);
+        if (noRoom == null) {
             return Verdict.RUNS;
         }
-        return client.isShared() ? sendBack(reply) : reject(client, spec, reply, CommitMode.LOG_FULL);
+        return client.isShared() && RetryableErrors.isRefusal(noRoom)
+                ? sendBack(reply)
+                : reject(client, spec, reply, noRoom);
     }
 
     /**

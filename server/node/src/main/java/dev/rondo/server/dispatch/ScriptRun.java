@@ -7,7 +7,6 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotParkedException;
-import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.Keyspace;
@@ -506,8 +505,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
             return "-" + Errors.NOT_ENOUGH_REPLICAS;
         }
         boolean beginsToWrite = inScript && spec.is(Flag.WRITE) && writtenBytes == 0; // later writes may finish
-        if (beginsToWrite && !request.isOnCopies() && runner.refusesWrite(first)) {
-            return "-" + CommitMode.LOG_FULL;
+        String noRoom = beginsToWrite && !request.isOnCopies() ? runner.writeRefusal(first) : null;
+        if (noRoom != null) {
+            return "-" + noRoom;
         }
         home = home == null ? first : home;
         for (Slot slot : locks.all()) {

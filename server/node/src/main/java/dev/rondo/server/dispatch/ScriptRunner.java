@@ -623,9 +623,9 @@ public final class ScriptRunner {
         return node.commitMode().allowsStrayWrites();
     }
 
-    /** Whether the log of the locked slot is full. */
-    boolean refusesWrite(Slot slot) {
-        return node.commitMode().refusesWrite(slot);
+    /** The error if the log of the locked slot has no room. */
+    @Nullable String writeRefusal(Slot slot) {
+        return node.commitMode().writeRefusal(slot);
     }
 
     boolean mayUse(ScriptRequest request, CommandSpec spec, byte[][] arguments) {

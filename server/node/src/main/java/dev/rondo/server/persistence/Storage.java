@@ -9,6 +9,7 @@ import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.persistence.aof.Aof;
@@ -249,6 +250,18 @@ public final class Storage {
         }
     }
 
+    /** On a full disk, the node starts nevertheless. It refuses writes until a later attempt succeeds. */
+    private void beginAof() throws IOException {
+        try {
+            aof.rewrites().run();
+        } catch (IOException e) {
+            if (!Folders.isOutOfRoom(folder, e)) {
+                throw e;
+            }
+            log.error("The append-only log can't begin until the disk has room: {}", e.getMessage());
+        }
+    }
+
     private void load(LoadedContent content, long nowMs) throws StartException {
         try {
             if (!config.get(Config.APPEND_ONLY)) {
@@ -260,7 +273,7 @@ public final class Storage {
                     loadSnapshotFile(content, nowMs); // Redis would start without keys, and replace the file later
                 }
                 content.end();
-                aof.rewrites().run();
+                beginAof();
             }
         } catch (FileFormat.UnknownVersionException e) {
             throw new StartException(e);
@@ -334,7 +347,7 @@ public final class Storage {
         content.end();
         log.info("Replayed the append-only log in {} s", seconds(startNs));
         if (!aof.isOn()) {
-            aof.rewrites().run();
+            beginAof();
         }
     }
 

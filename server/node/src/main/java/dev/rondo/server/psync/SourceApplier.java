@@ -122,7 +122,7 @@ final class SourceApplier {
         return !node.pauseGate().isOpen()
                 || databases.memory().snapshotBudget().holdsWrites()
                 || node.storage().aof().hasFailed()
-                || node.commitMode().refusesWrite(databases.get(0).slot(0));
+                || node.commitMode().writeRefusal(databases.get(0).slot(0)) != null;
     }
 
     /** REPLICAOF and the log of a group change the state only between scripts, too. */

@@ -121,7 +121,7 @@ final class GroupDriver {
     }
 
     private boolean isFull() {
-        return applier.isBehindBy(node.options().maxUnappliedBytes());
+        return node.isPaused(number) || applier.isBehindBy(node.options().maxUnappliedBytes());
     }
 
     /**
@@ -229,7 +229,7 @@ final class GroupDriver {
         if (output.isToStore()) {
             unsyncedBytes += Entry.sizeBytes(output.entries());
             write(new GroupStore.Step(number, output), () -> stored(output));
-        } else if (!output.sendWhenStored().isEmpty()) {
+        } else if (!output.sendWhenStored().isEmpty() && !writer.isCongested()) {
             writer.afterwards(unlessEnded(() -> send(output.sendWhenStored())));
         }
         if (output.fetch() != null && output.fetchFrom() != null) {

@@ -24,6 +24,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -67,6 +68,7 @@ public final class RaftNode {
     /** The groups that this node is leaving. It can join them again when that is on disk. */
     private final BitSet leaving = new BitSet();
 
+    private volatile IntPredicate paused = group -> false;
     private volatile boolean isStopping;
     private volatile boolean isStopped;
 
@@ -191,6 +193,11 @@ public final class RaftNode {
      */
     public CompletableFuture<Boolean> transfer(int group, MemberId successor) {
         return ask(group, (driver, answer) -> answer.complete(driver.transfer(successor)));
+    }
+
+    /** Sets the groups in which this node takes no entries from a leader. It still votes and answers heartbeats. */
+    public void pauseFollowing(IntPredicate inGroup) {
+        paused = inGroup;
     }
 
     /** The machine's state of a group is wrong. The node stops serving it, and restores it from checkpoint and log. */
@@ -479,6 +486,10 @@ public final class RaftNode {
 
     void countBlockedLeadership() {
         blockedLeaderships.incrementAndGet();
+    }
+
+    boolean isPaused(int group) {
+        return paused.test(group);
     }
 
     boolean isDraining() {

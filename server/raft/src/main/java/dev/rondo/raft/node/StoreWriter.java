@@ -14,6 +14,8 @@ import java.util.function.Consumer;
  * to the raft thread, except for the calls of the store.
  */
 final class StoreWriter {
+    private static final int MAX_WAITING_ACTIONS = 100_000;
+
     private record Read(int group, long index, long maxBytes, Consumer<List<Entry>> reader) {}
 
     private final GroupStore store;
@@ -52,6 +54,11 @@ final class StoreWriter {
         } else {
             action.run();
         }
+    }
+
+    /** Whether so much waits for the disk that further messages should be dropped. Raft repeats them. */
+    boolean isCongested() {
+        return whenStored.size() >= MAX_WAITING_ACTIONS;
     }
 
     /** Starts the next write if there is something to write and the last one is finished. */

@@ -57,6 +57,10 @@ final class GroupIndex {
         return contains(index) ? positions[(int) slot(index)] : MISSING;
     }
 
+    boolean hasEntryBefore(long position) {
+        return Arrays.stream(positions, 0, count).anyMatch(each -> each < position);
+    }
+
     /** Returns the index of the first entry that was not found, or {@link #MISSING} if all are there. */
     long firstMissing() {
         for (int i = 0; i < count; i++) {

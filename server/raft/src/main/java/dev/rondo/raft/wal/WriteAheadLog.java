@@ -76,12 +76,14 @@ public final class WriteAheadLog implements GroupStore {
      * @throws IOException if the WAL belongs to another cluster or node, has another version, or can't be used
      */
     public static WriteAheadLog open(Path folder, String cluster, long node) throws IOException {
-        return open(folder, cluster, node, false);
+        return open(folder, cluster, node, false, WriteRetry.NEVER);
     }
 
     /** The same. With {@code isLogOnDisk}, {@link #groups} has no commands, and the caller uses {@link #read}. */
-    public static WriteAheadLog open(Path folder, String cluster, long node, boolean isLogOnDisk) throws IOException {
-        return open(DiskFolder.open(folder), cluster, node, isLogOnDisk, SEGMENT_BYTES, new SecureRandom());
+    public static WriteAheadLog open(Path folder, String cluster, long node, boolean isLogOnDisk, WriteRetry retry)
+            throws IOException {
+        WalFolder files = new RetryingFolder(DiskFolder.open(folder), retry);
+        return open(files, cluster, node, isLogOnDisk, SEGMENT_BYTES, new SecureRandom());
     }
 
     static WriteAheadLog open(
@@ -143,6 +145,17 @@ public final class WriteAheadLog implements GroupStore {
     @Override
     public Size size() {
         return size;
+    }
+
+    /** The groups whose checkpoints would free all segments but the newest. */
+    public List<Integer> groupsInOldSegments() {
+        long newest = writer.header().start();
+        return index.segments().size() == 1
+                ? List.of()
+                : index.groups().entrySet().stream()
+                        .filter(each -> each.getValue().hasEntryBefore(newest))
+                        .map(Map.Entry::getKey)
+                        .toList();
     }
 
     private void checkUsable() throws IOException {

@@ -210,6 +210,53 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void writesAndStartsThatAFullDiskRefusesGoOnWhenThereIsRoom() throws IOException {
+        long[] room = {0};
+        folder.capacity(0);
+        WalFolder tight = new RetryingFolder(folder, refusal -> {
+            room[0] += 7;
+            folder.capacity(room[0]);
+            return true;
+        });
+        WriteAheadLog.open(tight, "cluster", 7, false, SEGMENT_BYTES, random).write(List.of(founded(1)));
+        WriteAheadLog log = WriteAheadLog.open(tight, "cluster", 7, false, SEGMENT_BYTES, random);
+        for (int i = 1; i <= 300; i++) {
+            log.write(entries(1, i, i));
+        }
+
+        assertTrue(folder.names().size() > 2);
+        folder.failPower(random);
+        folder.capacity(Long.MAX_VALUE);
+        assertEquals(expected(withFounding(1, entries(1, 1, 300))), Groups.text(reopen()));
+    }
+
+    @Test
+    void aFailedFsyncIsNeverRepeated() throws IOException {
+        WalFolder healing = new RetryingFolder(folder, refusal -> {
+            folder.heal();
+            return true;
+        });
+        WriteAheadLog log = WriteAheadLog.open(healing, "cluster", 7, false, 1 << 20, random);
+        folder.failAfter(2); // the force after the write
+
+        assertThrows(IOException.class, () -> log.write(List.of(founded(1))));
+    }
+
+    @Test
+    void theGroupsThatKeepOldSegmentsAreKnown() throws IOException {
+        WriteAheadLog log = open();
+        log.write(List.of(founded(1), founded(2)));
+        log.write(entries(1, 1, 300));
+        assertEquals(List.of(), log.groupsInOldSegments());
+
+        log.write(entries(2, 1, 1));
+        assertEquals(List.of(1), log.groupsInOldSegments());
+
+        log.write(List.of(checkpoint(1, 300)));
+        assertEquals(1, folder.names().size());
+    }
+
+    @Test
     void aClosedLogIsNotWritten() throws IOException {
         WriteAheadLog log = open();
         log.close();

@@ -50,11 +50,16 @@ public final class LoopDisk implements AutoCloseable {
      * @throws IOException if this machine does not allow it
      */
     public static LoopDisk create() throws IOException {
+        return create(BYTES);
+    }
+
+    /** The same with a size, of which the file system takes a part for itself. */
+    public static LoopDisk create(long sizeBytes) throws IOException {
         LoopDisk disk = new LoopDisk(Files.createTempDirectory("rondo-power-"));
         Runtime.getRuntime().addShutdownHook(disk.onJvmExit);
         try {
             Files.createDirectory(disk.folder);
-            run("truncate", "-s", Long.toString(BYTES), disk.image.toString());
+            run("truncate", "-s", Long.toString(sizeBytes), disk.image.toString());
             run("mkfs.ext4", "-q", "-m", "0", disk.image.toString());
             disk.mount();
             return disk;
@@ -98,17 +103,17 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     /** Leaves no room for further data, until {@link #free}. */
-    void fill() {
+    public void fill() {
         try {
             // It takes what there is, and then fails.
-            run("sh", "-c", "fallocate -l $1 \"$0\" || true", ballast().toString(), Long.toString(BYTES));
+            run("sh", "-c", "fallocate -l $1 \"$0\" || true", ballast().toString(), Long.toString(Files.size(image)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     /** Ends what {@link #fill} has done. */
-    void free() {
+    public void free() {
         try {
             Files.deleteIfExists(ballast());
         } catch (IOException e) {

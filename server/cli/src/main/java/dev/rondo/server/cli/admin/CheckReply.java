@@ -17,7 +17,8 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
             boolean isStopping,
             String outage,
             String stopRefusal,
-            String stopWarning) {
+            String stopWarning,
+            String disk) {
         /** Whether this is the same run of the same node as before, and it reports that it does not stop. */
         boolean hasStayed(Node before) {
             return id.equals(before.id) && incarnation.equals(before.incarnation) && hasReported() && !isStopping;
@@ -44,7 +45,8 @@ record CheckReply(boolean isSafe, List<String> reasons, String activity, List<No
                     text(node, "stopping").equals("1"),
                     text(node, "outage"),
                     text(node, "stop-refusal"),
-                    text(node, "stop-warning")));
+                    text(node, "stop-warning"),
+                    text(node, "disk")));
         }
         return new CheckReply(
                 text(reply, "safe").equals("1"),

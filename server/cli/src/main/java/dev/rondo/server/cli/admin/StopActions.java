@@ -99,6 +99,11 @@ final class StopActions {
                     serves ? node.stopRefusal() : node.outage());
         }
         table.print(session.out());
+        for (CheckReply.Node node : answer.nodes()) {
+            if (!node.disk().isEmpty()) {
+                session.out().println("Disk of " + node.address() + ": " + node.disk());
+            }
+        }
         answer.reasons().forEach(session.out()::println);
         if (!answer.isSafe()) {
             throw new IOException("the cluster is not safe");

@@ -4,6 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.MemberLookup;
+import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.cluster.safety.Safety;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.Call;
@@ -43,7 +44,7 @@ public final class SafetyCommands {
         reply.bulk("nodes");
         reply.array(safety.nodes().size());
         for (Safety.NodeVerdict node : safety.nodes()) {
-            reply.map(8);
+            reply.map(9);
             field(reply, "id", node.member().id().hex());
             field(reply, "address", node.member().address(usesTls));
             field(reply, "incarnation", Long.toString(node.incarnation()));
@@ -53,6 +54,8 @@ public final class SafetyCommands {
             field(reply, "stop-refusal", node.stopRefusal());
             field(reply, "stop-warning", node.stopWarning());
             field(reply, "leave-refusal", node.leaveRefusal());
+            DiskReport disk = node.disk();
+            field(reply, "disk", disk == null ? null : disk.summary());
         }
     }
 

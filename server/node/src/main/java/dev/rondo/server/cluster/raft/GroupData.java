@@ -41,6 +41,9 @@ public interface GroupData extends AutoCloseable {
      */
     void tick(RaftNode node, IntPredicate awaitsVoter);
 
+    /** Begins a checkpoint of a group, although another node may still need its log. */
+    void checkpoint(RaftNode node, int group);
+
     /** Takes a message from the data of another node. */
     void received(NodeId from, byte[] body) throws IOException;
 
@@ -48,6 +51,8 @@ public interface GroupData extends AutoCloseable {
     boolean isDiskFailing();
 
     long failedCheckpoints();
+
+    long writtenCheckpoints();
 
     /** Reads a checkpoint through. A {@link LoadException} means that it is damaged. */
     void check(Path checkpoint) throws IOException, LoadException;

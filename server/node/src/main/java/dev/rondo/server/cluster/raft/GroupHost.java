@@ -18,6 +18,7 @@ import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
@@ -29,6 +30,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -67,6 +69,8 @@ final class GroupHost implements AutoCloseable {
 
     private final String cluster;
     private final WriteAheadLog store;
+    private final DiskBudget disk;
+    private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final MemberIdFile identities;
     private final RaftNode node;
     private final RaftThread thread;
@@ -88,6 +92,7 @@ final class GroupHost implements AutoCloseable {
     private volatile boolean isLeaving;
     private final int[] notCounted = new int[SlotGroups.GROUPS];
     private long lookedAtNs;
+    private long measuredFsyncs;
     /** The first group of a tick. It rotates. Otherwise the same failing handovers could always use up the limit. */
     private int firstGroup;
 
@@ -96,6 +101,7 @@ final class GroupHost implements AutoCloseable {
     private GroupHost(
             String cluster,
             WriteAheadLog store,
+            DiskBudget disk,
             MemberIdFile identities,
             Network network,
             GroupData data,
@@ -107,6 +113,7 @@ final class GroupHost implements AutoCloseable {
         this.lookedAtNs = nanoTime.getAsLong();
         this.cluster = cluster;
         this.store = store;
+        this.disk = disk;
         this.groupCount = data.options().groups();
         this.served = served;
         this.data = data;
@@ -133,11 +140,13 @@ final class GroupHost implements AutoCloseable {
             ServedGroups served,
             LongSupplier nanoTime)
             throws IOException {
+        DiskBudget disk =
+                new DiskBudget(folder, () -> Folders.freeBytes(folder.path()), nanoTime, LockSupport::parkNanos);
         WriteAheadLog store =
-                WriteAheadLog.open(folder.wal(), cluster, number, data.options().isLogOnDisk());
+                WriteAheadLog.open(folder.wal(), cluster, number, data.options().isLogOnDisk(), disk);
         try {
             MemberIdFile identities = new MemberIdFile(folder.departures(), store.self(), store.isEmpty());
-            return new GroupHost(cluster, store, identities, network, data, served, nanoTime);
+            return new GroupHost(cluster, store, disk, identities, network, data, served, nanoTime);
         } catch (IOException | RuntimeException | Error e) {
             try {
                 store.close();
@@ -174,7 +183,7 @@ final class GroupHost implements AutoCloseable {
 
     void watchBy(Watchdog watchdog) {
         watchdog.watch("raft", node::later);
-        watchdog.watch("raft-log", writer);
+        watchdog.watch("raft-log", disk.watched(writer));
     }
 
     /** Other leaders hand no group to this node while it is stuck. */
@@ -213,6 +222,8 @@ final class GroupHost implements AutoCloseable {
         text.field("raft_leaderships_ended", served.endedTerms());
         text.field("raft_leaderships_blocked", node.blockedLeaderships());
         text.field("raft_refused_log_full", served.refusals());
+        text.field("raft_refused_disk_full", served.diskRefusals());
+        text.field("raft_checkpoints_written", data.writtenCheckpoints());
         text.field("raft_checkpoints_failed", data.failedCheckpoints());
         data.describe(text);
         stats.describe(text);
@@ -222,6 +233,8 @@ final class GroupHost implements AutoCloseable {
     void addTo(Metrics metrics) {
         stats.addTo(metrics);
         data.addTo(metrics);
+        metrics.counter("rondo_raft_refused_disk_full_total", "Requests refused for full disks", served.diskRefusals());
+        metrics.counter("rondo_raft_checkpoints_written_total", "Checkpoints of this node", data.writtenCheckpoints());
         metrics.counter(
                 "rondo_raft_leaderships_blocked_total",
                 "Times that a majority got the heartbeats of this leader, but not its entries",
@@ -321,9 +334,34 @@ final class GroupHost implements AutoCloseable {
         }
     }
 
-    /** Whether the disk refuses checkpoints. Then this node passes its leaderships on, and gets none. */
+    DiskBudget disk() {
+        return disk;
+    }
+
+    /** Measures the disk in the background if that is due or the log has grown, and makes room if it must. */
+    void measureDisk(LongSupplier dataBytes, boolean isDue) {
+        if (!isDue && store.fsyncs() == measuredFsyncs || isMeasuring.getAndSet(true)) {
+            return;
+        }
+        measuredFsyncs = store.fsyncs();
+        writer.execute(() -> {
+            isMeasuring.set(false);
+            if (disk.measure(dataBytes.getAsLong())) {
+                store.groupsInOldSegments().forEach(group -> data.checkpoint(node, group));
+            }
+        });
+    }
+
+    void limit(PeerDisks.Limits limits) {
+        node.pauseFollowing(group -> (limits.paused() >>> group & 1) != 0);
+        if (served.markWithoutDisk(limits.refusing())) {
+            node.later(data.stateMachine()::progressed); // writes that are held back get their error
+        }
+    }
+
+    /** Whether the disk is full or refuses checkpoints. Then this node passes its leaderships on, and gets none. */
     boolean isDiskFailing() {
-        return data.isDiskFailing();
+        return disk.isFull() || data.isDiskFailing();
     }
 
     /** The groups of this node, about a second ago. */
@@ -529,6 +567,7 @@ final class GroupHost implements AutoCloseable {
     /** Stops all groups. */
     @Override
     public void close() {
+        disk.stopWaiting();
         thread.close();
         writer.shutdown();
         try {

@@ -23,10 +23,12 @@ import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.Packet;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
@@ -87,6 +89,15 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Clients must wait before further writes while more bytes than this wait for a majority. */
     private static final long MAX_WAITING_BYTES = 64L << 20;
 
+    /** How much more may wait while full disks stop writes anyway. Clients then get an error instead of waiting. */
+    private static final int TIMES_WITHOUT_DISK = 2;
+
+    /** The disk of an idle node is measured, and any disk is reported, once in so many ticks. */
+    private static final int DISK_TICKS = 5;
+
+    /** A node that has no room for its first files tries again after so many ticks. */
+    private static final int NO_ROOM_TICKS = 50;
+
     private static final int LOADERS = 2;
     /** The number of groups whose changes can be applied at the same time. */
     private static final int REPLAYERS = 4;
@@ -111,6 +122,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final Consumer<String> stop;
     private final Founding founding;
     private final PlanGossip plans;
+    private final PeerDisks disks;
     private final GroupHealth health;
     private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
     private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
@@ -138,6 +150,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private volatile long yieldedGroups;
 
     // All fields below belong to the timer thread.
+    private long ticks;
+    private long nextFoundingTick;
     private long tableEpoch;
     private List<Member> shownMembers = List.of();
     private List<List<NodeId>> shownGroups = List.of();
@@ -171,6 +185,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.service = service;
         this.peerTable = new PeerTable(service.self().id(), SlotGroups.count(form), System::nanoTime);
         this.plans = new PlanGossip(service.self(), peerTable, databases.get(0), settings, System::nanoTime);
+        this.disks = new PeerDisks(service.self().id(), System::nanoTime);
         this.health = new GroupHealth(peerTable, plans);
         this.databases = databases;
         this.stop = stop;
@@ -256,6 +271,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                     text.field("raft_node_id", service.self().id().hex())
                             .field("raft_pending", requireNonNullElse(pendingWork(), ""));
                 }
+                diskReport(running).describe(text);
                 running.describe(text);
             }
         }));
@@ -266,6 +282,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         GroupHost running = host;
         if (running != null) {
             running.addTo(metrics);
+            diskReport(running).addTo(metrics);
             if (replicated != null) {
                 replicated.addTo(metrics);
             }
@@ -293,7 +310,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
         GroupHost running = host;
         if (running != null && running.isDiskFailing() && served.any() < 0) { // it has given its leaderships away
-            return "The disk is full or failing: the checkpoints of the Raft groups can't be written.";
+            return "The disk is full or failing: the Raft log or its checkpoints can't be written.";
         }
         if (running != null
                 && (running.stats().leadsBlockedGroup() || running.stats().areAllBlocked())) {
@@ -465,6 +482,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     private void tick() {
+        ticks++;
         GroupHost running = host;
         sendHeartbeat();
         if (isRetiring) {
@@ -474,20 +492,42 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (running == null) {
             join();
         } else {
-            if (!hasFounded) {
+            if (!hasFounded && ticks >= nextFoundingTick) {
                 found(running);
             }
             service.transport().takeAdvanced(Purpose.BULK).forEach(running::sendingTo);
             plans.tick();
             running.tick(peerTable, plans);
             transfers.tick();
+            watchDisks(running);
         }
         publishTable();
         limitWaitingBytes();
     }
 
+    private void watchDisks(GroupHost running) {
+        boolean isDue = ticks % DISK_TICKS == 0;
+        running.measureDisk(databases.memory()::dataBytes, isDue);
+        DiskReport own = diskReport(running);
+        if (disks.heard(service.self().id(), own) || isDue) {
+            sendToAll(PeerSender.Kind.DISK, own.toBytes());
+        }
+        running.limit(disks.limits(() -> peerTable.statuses(SILENT_NS)));
+    }
+
+    private DiskReport diskReport(GroupHost running) {
+        long maxBytes = databases.memory().rules().maxBytes();
+        return running.disk()
+                .report(maxBytes > 0 ? maxBytes : databases.memory().dataBytes());
+    }
+
+    @Override
+    public Map<NodeId, DiskReport> disks() {
+        return disks.reports();
+    }
+
     private void limitWaitingBytes() {
-        long bytes = served.waitingBytes();
+        long bytes = served.waitingBytes() / (served.lacksDisk() ? TIMES_WITHOUT_DISK : 1);
         if (bytes > MAX_WAITING_BYTES && !holdsBack || bytes < MAX_WAITING_BYTES / 2 && holdsBack) {
             holdsBack = !holdsBack;
             holdBack.accept(holdsBack);
@@ -496,12 +536,21 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private void join() {
         try {
-            if (founding.enterCluster()) {
+            if (ticks >= nextFoundingTick && founding.enterCluster()) {
                 GroupHost opened = open(requireNonNull(file.cluster()));
                 opened.start();
                 host = opened;
             }
         } catch (IOException e) {
+            foundingFailed(e);
+        }
+    }
+
+    private void foundingFailed(IOException e) {
+        if (Folders.isOutOfRoom(file.folder(), e)) {
+            nextFoundingTick = ticks + NO_ROOM_TICKS;
+            log.error("This node waits for room on its disk before it joins the Raft groups: {}", e.getMessage());
+        } else {
             fail(e);
         }
     }
@@ -533,7 +582,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 running.found(founders);
             }
         } catch (IOException e) {
-            fail(e);
+            foundingFailed(e);
         }
     }
 
@@ -657,6 +706,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
                 case CHECKPOINT_PART -> transfers.received(from, body.get());
                 case TRANSACTION, REPAIR -> data.received(from, body.get());
+                case DISK -> disks.heard(from, DiskReport.read(message));
                 case RETIRING -> peerTable.retires(PeerTable.number(from));
             }
         } catch (IOException | RuntimeException e) {

@@ -132,8 +132,8 @@ public final class RaftCommits implements CommitMode {
     }
 
     @Override
-    public boolean refusesWrite(Slot slot) {
-        return served.refuses(SlotGroups.of(slot.index()));
+    public @Nullable String writeRefusal(Slot slot) {
+        return served.refusal(SlotGroups.of(slot.index()));
     }
 
     @Override

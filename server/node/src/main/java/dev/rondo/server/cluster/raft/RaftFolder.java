@@ -54,6 +54,10 @@ public record RaftFolder(Path path) {
         return path.resolve("checkpoints");
     }
 
+    Path reserve() {
+        return path.resolve("reserve");
+    }
+
     Path departures() {
         return path.resolve("departures");
     }

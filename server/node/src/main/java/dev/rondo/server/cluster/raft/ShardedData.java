@@ -159,6 +159,16 @@ public final class ShardedData implements GroupData {
     }
 
     @Override
+    public void checkpoint(RaftNode node, int group) {
+        checkpointer.begin(node, group);
+    }
+
+    @Override
+    public long writtenCheckpoints() {
+        return checkpointer.written();
+    }
+
+    @Override
     public long failedCheckpoints() {
         return checkpointer.failures();
     }

@@ -49,8 +49,8 @@ final class TransactionGroups implements Groups {
     }
 
     @Override
-    public boolean refuses(int group) {
-        return served.refuses(group);
+    public @Nullable String refusal(int group) {
+        return served.refusal(group);
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -90,4 +91,9 @@ public interface SlotAuthority {
      * @return whether there are such slots
      */
     boolean yieldTo(Set<NodeId> successors);
+
+    /** The disks of the nodes that have a Raft log. */
+    default Map<NodeId, DiskReport> disks() {
+        return Map.of();
+    }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.Member;
+import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.metrics.Metrics;
 import java.util.List;
 import java.util.Locale;
@@ -25,7 +26,9 @@ public record Safety(List<Finding> findings, List<NodeVerdict> nodes, @Nullable 
         /** After such a loss, writes would get NOREPLICAS. */
         NOREPLICAS,
         /** After such a loss, the other nodes would have no room for new replicas. */
-        MEMORY;
+        MEMORY,
+        /** The disk of a Raft log is full or too small. */
+        DISK;
 
         public String label() {
             return name().toLowerCase(Locale.ROOT);
@@ -44,6 +47,7 @@ public record Safety(List<Finding> findings, List<NodeVerdict> nodes, @Nullable 
      * @param stopRefusal why it must not be stopped for a restart; null if it may
      * @param stopWarning what clients would suffer from a stop that is allowed; null if nothing
      * @param leaveRefusal why it must not leave for good; null if it may
+     * @param disk null without Raft, or without a report
      */
     public record NodeVerdict(
             Member member,
@@ -52,10 +56,11 @@ public record Safety(List<Finding> findings, List<NodeVerdict> nodes, @Nullable 
             @Nullable String outage,
             @Nullable String stopRefusal,
             @Nullable String stopWarning,
-            @Nullable String leaveRefusal) {
+            @Nullable String leaveRefusal,
+            @Nullable DiskReport disk) {
         static NodeVerdict withoutReport(
                 Member member, String outage, @Nullable String stopRefusal, @Nullable String leaveRefusal) {
-            return new NodeVerdict(member, 0, false, outage, stopRefusal, null, leaveRefusal);
+            return new NodeVerdict(member, 0, false, outage, stopRefusal, null, leaveRefusal, null);
         }
     }
 

@@ -148,7 +148,7 @@ public final class SafetyCheck {
         SlotTable table = cluster.table();
         if (raftForecast != null) {
             Redundancy quorum = cluster.bus().table().settings().isUnsharded() ? Redundancy.GROUP : Redundancy.QUORUM;
-            return new Survey(members, reports, table, quorum, lost -> {
+            return new Survey(members, reports, cluster.authority().disks(), table, quorum, lost -> {
                 int slots = raftForecast.applyAsInt(lost); // a voter leaves only for a successor
                 return new WhatIf(slots, 0, slots, 0);
             });
@@ -158,7 +158,7 @@ public final class SafetyCheck {
                 .filter(Objects::nonNull)
                 .toList();
         Redundancy redundancy = replicas.getAsInt() == 0 ? Redundancy.NONE : Redundancy.REPLICA;
-        return new Survey(members, reports, table, redundancy, forecasts.of(table, slotReports));
+        return new Survey(members, reports, Map.of(), table, redundancy, forecasts.of(table, slotReports));
     }
 
     private static Request request(Request.Kind kind, boolean isForced) {

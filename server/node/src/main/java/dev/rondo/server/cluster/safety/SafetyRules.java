@@ -4,6 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.safety.Safety.Finding;
 import dev.rondo.server.cluster.safety.Safety.NodeVerdict;
@@ -78,10 +79,11 @@ final class SafetyRules {
 
     private List<Finding> findings() {
         String gap = gap();
+        List<Finding> findings = diskFindings();
         if (gap != null) {
-            return List.of(new Finding(Risk.UNSERVED, gap));
+            findings.add(0, new Finding(Risk.UNSERVED, gap));
+            return findings;
         }
-        List<Finding> findings = new ArrayList<>();
         Map<String, Set<NodeId>> zones = new TreeMap<>();
         for (Member member : survey.members()) {
             zones.computeIfAbsent(member.zone(), zone -> new HashSet<>()).add(member.id());
@@ -97,6 +99,18 @@ final class SafetyRules {
             }
         });
         findings.sort(Comparator.comparing(Finding::risk));
+        return findings;
+    }
+
+    private List<Finding> diskFindings() {
+        List<Finding> findings = new ArrayList<>();
+        for (Member member : survey.members()) {
+            DiskReport disk = survey.disks().get(member.id());
+            String shortage = disk == null ? null : disk.shortage(member.address());
+            if (shortage != null) {
+                findings.add(new Finding(Risk.DISK, shortage));
+            }
+        }
         return findings;
     }
 
@@ -212,7 +226,8 @@ final class SafetyRules {
                 report.outage().isEmpty() ? null : report.outage(),
                 stopRefusal,
                 stopRefusal == null ? unwritable(node.address(), lost) : null,
-                leaveRefusal == null ? shortage(node.address(), lost) : leaveRefusal);
+                leaveRefusal == null ? shortage(node.address(), lost) : leaveRefusal,
+                survey.disks().get(node.id()));
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.transaction;
 
 import dev.rondo.membership.NodeId;
+import org.jspecify.annotations.Nullable;
 
 /** What transactions need of the Raft groups and of the network. Thread-safe. */
 public interface Groups {
@@ -13,8 +14,8 @@ public interface Groups {
     /** A slot that this node serves; -1 if there is none. */
     int servedSlot();
 
-    /** Whether a request must be refused because the group's log on this node is full. Counts it if so. */
-    boolean refuses(int group);
+    /** The error for a request that the group's log has no room for; otherwise null. Counts the error. */
+    @Nullable String refusal(int group);
 
     /** Lets the group's state be loaded again from its log, because a change of a slot has failed halfway. */
     void diverged(int group);

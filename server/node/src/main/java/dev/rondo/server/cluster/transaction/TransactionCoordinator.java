@@ -131,8 +131,9 @@ final class TransactionCoordinator {
             work.refused(NOT_LEADER);
             return;
         }
-        if (groups.refuses(groups.of(home))) {
-            work.refused(CommitMode.LOG_FULL);
+        String noRoom = groups.refusal(groups.of(home));
+        if (noRoom != null) {
+            work.refused(noRoom);
             return;
         }
         Attempt attempt = new Attempt(new TransactionId(home, term, ++lastNumber), work, isPatient, sinceNs);
@@ -204,7 +205,12 @@ final class TransactionCoordinator {
             step(attempt, () -> giveUp(attempt));
             begin(attempt.work, true, attempt.sinceNs);
         } else {
-            String error = answer.reason() == TransactionMessage.Refusal.LOG_FULL ? CommitMode.LOG_FULL : TOO_LARGE;
+            String error =
+                    switch (answer.reason()) {
+                        case LOG_FULL -> CommitMode.LOG_FULL;
+                        case DISK_FULL -> CommitMode.DISK_FULL;
+                        default -> TOO_LARGE;
+                    };
             step(attempt, () -> refuse(attempt, error));
         }
     }

@@ -11,7 +11,9 @@ sealed interface TransactionMessage {
         /** The values of the keys are too large for a message. */
         TOO_LARGE,
         /** The log of the group has no room for a reservation. */
-        LOG_FULL;
+        LOG_FULL,
+        /** Too few of its disks have room. */
+        DISK_FULL;
 
         static Refusal of(int code) {
             return code >= 0 && code < values().length ? values()[code] : TOO_LARGE;

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.transaction;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
@@ -118,8 +119,11 @@ final class TransactionParticipant {
                 return; // the coordinator will ask the next leader
             }
             SlotReservation other = other(locks.all(), request.id());
-            if (groups.refuses(group)) {
-                refusal = TransactionMessage.Refusal.LOG_FULL;
+            String noRoom = groups.refusal(group);
+            if (noRoom != null) {
+                refusal = noRoom.equals(CommitMode.DISK_FULL)
+                        ? TransactionMessage.Refusal.DISK_FULL
+                        : TransactionMessage.Refusal.LOG_FULL;
             } else if (other == null) {
                 copies = copies(request);
                 refusal = copies == null ? TransactionMessage.Refusal.TOO_LARGE : null;

@@ -1,6 +1,7 @@
 package dev.rondo.server.persistence.aof;
 
 import dev.rondo.server.config.Config;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
 import dev.rondo.server.persistence.aof.file.AofEnd;
 import dev.rondo.server.persistence.aof.file.AofFile;
@@ -80,9 +81,18 @@ final class AofFiles {
                     + "; with aof-load-truncated yes, the node goes on without the last " + torn.lostBytes()
                     + " bytes");
         }
-        Path rest = torn.cut();
+        String rest;
+        try {
+            rest = "now in " + torn.cut();
+        } catch (IOException e) {
+            if (!Folders.isOutOfRoom(folder, e)) {
+                throw e;
+            }
+            torn.discard();
+            rest = "deleted, because the disk has no room for a copy";
+        }
         log.warn(
-                "{} was not written to its end ({}): its last {} bytes, after offset {}, are now in {}",
+                "{} was not written to its end ({}): its last {} bytes, after offset {}, are {}",
                 torn.file(),
                 torn.reason(),
                 torn.lostBytes(),

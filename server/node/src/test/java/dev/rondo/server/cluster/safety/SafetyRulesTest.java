@@ -15,6 +15,7 @@ import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.safety.Survey.Redundancy;
 import dev.rondo.server.proto.SafetyProtos.Status.Intent;
@@ -33,6 +34,7 @@ class SafetyRulesTest {
 
     private final List<Member> members = new ArrayList<>();
     private final Map<NodeId, NodeReport> reports = new HashMap<>();
+    private final Map<NodeId, DiskReport> disks = new HashMap<>();
     private WhatIf forecast = FITS;
     private List<NodeId> voters = List.of();
 
@@ -65,6 +67,7 @@ class SafetyRulesTest {
         return SafetyRules.judge(new Survey(
                 members,
                 reports,
+                disks,
                 redundancy == QUORUM
                         ? PeerTable.table(1, members, Collections.nCopies(SlotGroups.GROUPS, voters))
                         : SlotTable.ofOne(1, members.get(0)),
@@ -74,6 +77,21 @@ class SafetyRulesTest {
 
     private Safety.NodeVerdict verdict(Redundancy redundancy, int node) {
         return judge(redundancy).of(members.get(node));
+    }
+
+    @Test
+    void aDiskThatIsFullOrTooSmallIsNamed() {
+        cluster("aaa", 3, 0, 1, 2);
+        disks.put(id(0), new DiskReport(0, 0, 0, 1024 << 20, 1024 << 20, false));
+        disks.put(id(1), new DiskReport(0, 0, 0, 640 << 20, 1024 << 20, false));
+        disks.put(id(2), new DiskReport(0, 0, 0, 1024 << 20, 1024 << 20, true));
+
+        assertEquals(
+                List.of(
+                        "The disk of n1:1 is too small: it has 640 MB for the node, which needs 1024 MB.",
+                        "The disk of n2:1 is full."),
+                judge(QUORUM).sentences());
+        assertNull(verdict(QUORUM, 1).stopRefusal(), "it may have to stop for a larger disk");
     }
 
     @Test

@@ -4,11 +4,15 @@ import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -36,6 +40,36 @@ public final class CheckpointFolder {
         try (Stream<Path> files = Files.list(folder)) {
             return files.toList();
         }
+    }
+
+    /**
+     * The sizes of the files in a folder.
+     *
+     * @param passingBytes the part that is not the newest checkpoint of a group: unfinished and replaced files
+     */
+    public record Usage(long bytes, long passingBytes) {}
+
+    /** Measures a folder while its files come and go. */
+    public static Usage usage(Path folder) {
+        Map<String, Long> newestIndexes = new HashMap<>();
+        Map<String, Long> newestSizes = new HashMap<>();
+        long bytes = 0;
+        for (File file : Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0])) {
+            long size = file.length();
+            bytes += size;
+            Matcher name = NAME.matcher(file.getName());
+            if (name.matches() && Long.parseLong(name.group(2)) > newestIndexes.getOrDefault(name.group(1), -1L)) {
+                newestIndexes.put(name.group(1), Long.valueOf(name.group(2)));
+                newestSizes.put(name.group(1), size);
+            }
+        }
+        return new Usage(
+                bytes,
+                bytes - newestSizes.values().stream().mapToLong(Long::longValue).sum());
+    }
+
+    long freeBytes() {
+        return Folders.freeBytes(folder);
     }
 
     /** The error for a file that can't be read, with the remedy. */

@@ -53,6 +53,7 @@ public final class CheckpointTransfers {
         long size;
         long askedAtNs;
         long progressAtNs;
+        boolean lacksRoom;
 
         Transfer(MemberId leader, Snapshot wanted) {
             this.leader = leader;
@@ -164,7 +165,11 @@ public final class CheckpointTransfers {
             long nowNs = nanoTime.getAsLong();
             transfers.forEach((group, transfer) -> {
                 if (nowNs - transfer.progressAtNs > TIMEOUT_NS) {
-                    transfer.answer.completeExceptionally(new IOException("the leader does not answer"));
+                    giveUp(
+                            group,
+                            transfer,
+                            new IOException(
+                                    transfer.lacksRoom ? "the disk has no room for it" : "the leader does not answer"));
                 } else if (nowNs - transfer.askedAtNs > REPEAT_NS) {
                     ask(group, transfer);
                 }
@@ -172,6 +177,17 @@ public final class CheckpointTransfers {
             transfers.values().removeIf(transfer -> transfer.answer.isDone());
             checked.keySet().removeIf(group -> !isBeingSent(group));
         });
+    }
+
+    /** Deletes the parts so far, because they may have taken the last free space. */
+    private void giveUp(int group, Transfer transfer, IOException reason) {
+        transfers.remove(group);
+        try {
+            Files.deleteIfExists(folder.temporary(group, "copy"));
+        } catch (IOException e) {
+            reason.addSuppressed(e);
+        }
+        transfer.answer.completeExceptionally(reason);
     }
 
     // ---- the leader ----
@@ -266,7 +282,8 @@ public final class CheckpointTransfers {
             }
             transfer.snapshot = snapshot;
         }
-        if (offset == transfer.size) {
+        transfer.lacksRoom = size - transfer.size > folder.freeBytes();
+        if (offset == transfer.size && !transfer.lacksRoom) {
             append(group, transfer, snapshot, part.getData().toByteArray(), size);
         }
     }
@@ -280,9 +297,7 @@ public final class CheckpointTransfers {
                 folder.finish(file, group, snapshot);
             }
         } catch (IOException e) { // earlier parts may be lost too, so this transfer can't go on
-            transfers.remove(group);
-            transfer.answer.completeExceptionally(
-                    new IOException("the checkpoint can't be written: " + e.getMessage(), e));
+            giveUp(group, transfer, new IOException("the checkpoint can't be written: " + e.getMessage(), e));
             return;
         }
         transfer.size += part.length;

@@ -44,6 +44,7 @@ public final class CheckpointWriter {
     private final CheckpointFolder folder;
     private final Set<Integer> failed = ConcurrentHashMap.newKeySet(); // groups with a failed last attempt
     private final Set<Integer> unwritable = ConcurrentHashMap.newKeySet(); // those for which the disk was the cause
+    private final LongAdder successes = new LongAdder();
     private final LongAdder failures = new LongAdder();
     private final AtomicLongArray pausedUntilNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final Executor writer;
@@ -81,6 +82,11 @@ public final class CheckpointWriter {
     /** The number of attempts that have ended with an error. */
     public long failures() {
         return failures.sum();
+    }
+
+    /** The number of checkpoints that have reached the disk. */
+    public long written() {
+        return successes.sum();
     }
 
     private boolean isPaused(int group) {
@@ -170,6 +176,7 @@ public final class CheckpointWriter {
                 return false;
             }
             folder.finish(temporary, group, checkpoint.snapshot());
+            successes.increment();
             failed.remove(group);
             unwritable.remove(group);
             return true;

@@ -95,6 +95,15 @@ public final class Checkpointer {
         });
     }
 
+    /** Begins a checkpoint that is not due by the size of the log in memory. */
+    public void begin(RaftNode node, int group) {
+        writer.tick(node, group, true);
+    }
+
+    public long written() {
+        return writer.written();
+    }
+
     /** Whether the disk has refused the last checkpoint of any group. */
     public boolean isDiskFailing() {
         return writer.isDiskFailing();

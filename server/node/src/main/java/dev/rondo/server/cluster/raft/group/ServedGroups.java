@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft.group;
 
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.keyspace.Slot;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -11,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class ServedGroups {
     private final AtomicReferenceArray<@Nullable LeaderTerm> terms = new AtomicReferenceArray<>(SlotGroups.GROUPS);
     private final AtomicLong fullLogs = new AtomicLong(); // a bit for each group
+    private volatile long withoutDisk; // the same
+    private final LongAdder diskRefusals = new LongAdder();
     private final LongAdder refusals = new LongAdder();
     private final LongAdder endedTerms = new LongAdder();
 
@@ -21,13 +24,39 @@ public final class ServedGroups {
         return ((before & bit) != 0) != isFull;
     }
 
-    /** Whether a request must be refused because the group's log is full. Counts it if so. */
+    /** Sets the groups that take no writes because of full disks, a bit for each. Returns whether that is a change. */
+    public boolean markWithoutDisk(long groups) {
+        long before = withoutDisk;
+        withoutDisk = groups;
+        return before != groups;
+    }
+
+    /** Whether any group takes no writes because of full disks. */
+    public boolean lacksDisk() {
+        return withoutDisk != 0;
+    }
+
+    /** The number of requests that were refused because of full disks. */
+    public long diskRefusals() {
+        return diskRefusals.sum();
+    }
+
+    /** Whether a request would get a {@link #refusal}. Counts nothing. */
     public boolean refuses(int group) {
+        return ((withoutDisk | fullLogs.get()) & (1L << group)) != 0;
+    }
+
+    /** The error for a request that the group's log has no room for; otherwise null. Counts the error. */
+    public @Nullable String refusal(int group) {
+        if ((withoutDisk & (1L << group)) != 0) {
+            diskRefusals.increment();
+            return CommitMode.DISK_FULL;
+        }
         boolean isFull = (fullLogs.get() & (1L << group)) != 0;
         if (isFull) {
             refusals.increment();
         }
-        return isFull;
+        return isFull ? CommitMode.LOG_FULL : null;
     }
 
     /** The number of requests that were refused because of a full log. */

@@ -20,7 +20,9 @@ public interface PeerSender {
         /** Says that the sender leaves the cluster for good. */
         RETIRING,
         /** A replica of a replicated server asks its primary for the values of some keys. */
-        REPAIR;
+        REPAIR,
+        /** How much room the sender has on its disk. */
+        DISK;
 
         private static final Kind[] ALL = values();
 

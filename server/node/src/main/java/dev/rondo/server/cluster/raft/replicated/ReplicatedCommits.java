@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft.replicated;
 import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.cluster.raft.RaftCommits;
+import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
@@ -16,7 +17,6 @@ import dev.rondo.server.keyspace.Slot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +63,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     private final CommitRules rules;
     private final boolean confirmsReads;
     private final boolean confirmsWrites;
-    private final BooleanSupplier isLogFull;
+    private final ServedGroups served;
     private final PauseGate pauseGate;
     private final CommitStats stats = new CommitStats();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -73,13 +73,13 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
             KeyspaceLog log,
             CommitRules rules,
             Acknowledgement acknowledgement,
-            BooleanSupplier isLogFull,
+            ServedGroups served,
             PauseGate pauseGate) {
         this.log = log;
         this.rules = rules;
         this.confirmsReads = acknowledgement == Acknowledgement.SYNCED;
         this.confirmsWrites = acknowledgement != Acknowledgement.AT_ONCE;
-        this.isLogFull = isLogFull;
+        this.served = served;
         this.pauseGate = pauseGate;
     }
 
@@ -119,7 +119,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
     private boolean isBacklogFull() {
         LeaderTerm term = log.term();
-        return term != null && term.isBacklogFull();
+        return term != null && term.isBacklogFull() && !served.lacksDisk(); // held writes could not get their error
     }
 
     @Override
@@ -138,8 +138,8 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     }
 
     @Override
-    public boolean refusesWrite(Slot slot) {
-        return isLogFull.getAsBoolean();
+    public @Nullable String writeRefusal(Slot slot) {
+        return served.refusal(KeyspaceStateMachine.GROUP);
     }
 
     @Override

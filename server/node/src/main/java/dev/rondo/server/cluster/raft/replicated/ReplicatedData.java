@@ -78,12 +78,8 @@ public final class ReplicatedData implements GroupData {
                 new Quarantine(parts.databases()));
         this.chores = new PrimaryChores(parts, state, commands.scripts);
         this.log = state.log();
-        this.commits = new ReplicatedCommits(
-                log,
-                rules,
-                options.raft().acknowledgement(),
-                () -> parts.served().refuses(GROUP),
-                commands.pauseGate);
+        this.commits =
+                new ReplicatedCommits(log, rules, options.raft().acknowledgement(), parts.served(), commands.pauseGate);
         this.machine = new KeyspaceStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);
         this.checkpoints = new CheckpointWriter(parts.checkpoints(), machine::write, parts.loader(), System::nanoTime);
     }
@@ -173,6 +169,16 @@ public final class ReplicatedData implements GroupData {
     @Override
     public boolean isDiskFailing() {
         return checkpoints.isDiskFailing();
+    }
+
+    @Override
+    public void checkpoint(RaftNode node, int group) {
+        checkpoints.tick(node, group, log.isClean());
+    }
+
+    @Override
+    public long writtenCheckpoints() {
+        return checkpoints.written();
     }
 
     @Override

@@ -171,7 +171,14 @@ public final class AofDirectory {
                 left.add(each);
             }
         }
-        replaceManifest(new Manifest(manifest.base(), left, manifest.increments()));
+        try {
+            replaceManifest(new Manifest(manifest.base(), left, manifest.increments()));
+        } catch (IOException e) {
+            if (!Folders.isOutOfRoom(folder, e)) {
+                throw e;
+            }
+            log.warn("The manifest of the append-only log still names deleted files, because the disk is full");
+        }
     }
 
     private Path temporary(Manifest.Part part) {

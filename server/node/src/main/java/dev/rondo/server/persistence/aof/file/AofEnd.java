@@ -39,8 +39,8 @@ public record AofEnd(Path file, long size, long lostBytes, String reason, boolea
      */
     public Path cut() throws IOException {
         Path aside = unusedName();
-        Path unfinished = file.resolveSibling(AofDirectory.TEMPORARY + aside.getFileName());
-        try (FileChannel from = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        Path unfinished = unfinished(aside);
+        try (FileChannel from = FileChannel.open(file, StandardOpenOption.READ);
                 FileChannel to = FileChannel.open(
                         unfinished,
                         StandardOpenOption.CREATE,
@@ -53,10 +53,22 @@ public record AofEnd(Path file, long size, long lostBytes, String reason, boolea
             to.force(true);
             Files.move(unfinished, aside, StandardCopyOption.ATOMIC_MOVE);
             Folders.forceParentOf(aside);
-            from.truncate(size);
-            from.force(true);
         }
+        discard();
         return aside;
+    }
+
+    /** Like {@link #cut}, but keeps no copy. So it needs no room on the disk. */
+    public void discard() throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            channel.truncate(size);
+            channel.force(true);
+        }
+        Files.deleteIfExists(unfinished(unusedName()));
+    }
+
+    private static Path unfinished(Path aside) {
+        return aside.resolveSibling(AofDirectory.TEMPORARY + aside.getFileName());
     }
 
     /** A file can be torn at the same offset more than once. */

@@ -253,7 +253,8 @@ class CheckpointTransfersTest {
         Files.createDirectory(file); // can't be written, like a file on a full disk
         deliverAll();
         assertFails("the checkpoint can't be written: " + file + ": Is a directory", copy);
-        Files.delete(file);
+        assertFalse(Files.exists(file), "the parts so far keep the disk full");
+
         copy = fetch(LEADER, 10);
         deliverAll();
         assertArrived(copy, 10, content);

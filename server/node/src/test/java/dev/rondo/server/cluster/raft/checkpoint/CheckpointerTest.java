@@ -193,7 +193,7 @@ class CheckpointerTest {
     }
 
     private boolean refusesWrites() {
-        return node.commits.refusesWrite(node.databases.get(0).slot(SlotGroups.first(MemoryCluster.GROUP)));
+        return node.commits.writeRefusal(node.databases.get(0).slot(SlotGroups.first(MemoryCluster.GROUP))) != null;
     }
 
     /** A lack of memory is the likely cause. A closed file system throws an unchecked exception too. */

@@ -1,0 +1,48 @@
+package dev.rondo.server.cluster.raft;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.DiskReport;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PeerDisksTest {
+    private long nowNs;
+    private final PeerDisks disks = new PeerDisks(id(0), () -> nowNs);
+
+    private static NodeId id(int node) {
+        return new NodeId(Integer.toString(node + 1).repeat(40));
+    }
+
+    /** The limits of the first of three voters. The others are away unless it is given whether they are full. */
+    private PeerDisks.Limits limits(boolean... areFull) {
+        nowNs += TimeUnit.SECONDS.toNanos(10);
+        for (int node = 0; node < areFull.length; node++) {
+            disks.heard(id(node), new DiskReport(0, 0, 0, 0, 0, areFull[node]));
+        }
+        List<Long> voters = IntStream.range(0, 3)
+                .mapToObj(node -> PeerTable.number(id(node)))
+                .toList();
+        return disks.limits(() -> List.of(new GroupStatus(voters, List.of(), voters, 0)));
+    }
+
+    @Test
+    void aMajorityWithRoomGoesOnWithoutTheFullNode() {
+        assertEquals(PeerDisks.Limits.NONE, limits(false, true, false));
+        assertEquals(new PeerDisks.Limits(1, 1), limits(true, false, false));
+    }
+
+    @Test
+    void withoutSuchAMajorityWritesAreRefusedAndAllNodesFollow() {
+        assertEquals(new PeerDisks.Limits(1, 0), limits(true, true, true));
+        assertEquals(new PeerDisks.Limits(1, 0), limits(false, true, true));
+        assertEquals(new PeerDisks.Limits(1, 0), limits(true, false));
+        assertEquals(new PeerDisks.Limits(1, 0), limits(false, true));
+        assertEquals(PeerDisks.Limits.NONE, limits(false));
+    }
+}

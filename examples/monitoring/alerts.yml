@@ -36,7 +36,7 @@ groups:
           summary: "{{ $labels.instance }} has taken over slots without their last writes"
           description: "A primary was lost before its replicas had all changes."
       - alert: RondoDiskFails
-        # A node stops if it can't write its Raft log. RondoNodeDown reports that.
+        # A node stops if it can't sync its Raft log. RondoNodeDown reports that.
         expr: rondo_aof_failed == 1 or rondo_snapshot_failed == 1 or increase(rondo_raft_checkpoints_failed_total[5m]) > 0
         for: 1m
         labels:
@@ -44,6 +44,24 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} can't write its data to disk"
           description: "The log of the node says why. Clients may get errors for writes."
+      - alert: RondoDiskFull
+        expr: rondo_raft_disk_full == 1
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has no room for its Raft log"
+          description: "Make room. Writes are refused unless a majority of the nodes has some."
+      - alert: RondoDiskTooSmall
+        expr: >
+          rondo_raft_disk_free_bytes + rondo_raft_disk_log_bytes + rondo_raft_disk_checkpoint_bytes
+          < rondo_raft_disk_needed_bytes
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is too small for its data"
+          description: "rondo admin check says how much it needs."
       - alert: RondoThreadStalled
         expr: rondo_threads_stalled > 0
         for: 30s

@@ -30,6 +30,7 @@ javaOptions: ""
 persistence:
   # Without it, data is only in memory, and a replaced pod is refilled. Mode raft needs it.
   enabled: true
+  # A replicated server and mode raft need 4 x the limit for data + 512 MB, the others 3 x that limit. Add a tenth.
   size: 10Gi
   storageClass: ""
 

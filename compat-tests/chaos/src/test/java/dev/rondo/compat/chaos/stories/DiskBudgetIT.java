@@ -75,7 +75,9 @@ class DiskBudgetIT {
                         "--maxmemory",
                         MAXMEMORY_MB + "mb",
                         "--maxmemory-policy",
-                        "allkeys-lru"));
+                        "allkeys-lru",
+                        "--enable-debug-command",
+                        "yes"));
     }
 
     @ParameterizedTest
@@ -140,7 +142,7 @@ class DiskBudgetIT {
                         files.iterator().next(), "*3\r\n$99999\r\n" + "x".repeat(90_000), StandardOpenOption.APPEND);
             }
             disks.get(0).fill();
-            node.restart();
+            node.launch(); // as in Redis, PING gets MISCONF too
 
             awaitReply(() -> node, "before", "GET", "{k}kept");
             assertTrue(node.output().contains("no room for a copy"), node::tail);

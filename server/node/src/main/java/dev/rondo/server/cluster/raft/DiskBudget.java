@@ -173,6 +173,11 @@ final class DiskBudget implements WriteRetry {
         Sizes now = sizes;
         long neededBytes = NEEDED_TIMES_DATA * plannedBytes + NEEDED_BASE_BYTES;
         return new DiskReport(
-                now.logBytes, now.checkpoints.bytes(), now.freeBytes, now.totalBytes(), neededBytes, isFull);
+                now.logBytes + now.reserveBytes,
+                now.checkpoints.bytes(),
+                now.freeBytes,
+                now.totalBytes(),
+                neededBytes,
+                isFull);
     }
 }

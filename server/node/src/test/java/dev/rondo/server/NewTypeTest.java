@@ -262,7 +262,7 @@ class NewTypeTest {
             assertTrue(((List<?>) client.call("HELLO")).contains(modules));
             assertTrue(client.call("INFO", "modules").toString().contains("module:name=tapes,ver=1,"));
             assertEquals(
-                    List.of("tape.add", "tape.sum", "tape.throw", "tape.differ", "tape.misname"),
+                    List.of("tape.add", "tape.sum", "tape.throw", "tape.differ", "tape.misname", "tape.abort"),
                     client.call("COMMAND", "LIST", "FILTERBY", "MODULE", "tapes"));
         }
     }

@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import static dev.rondo.server.RestartingNodes.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.TestHooks;
@@ -59,8 +60,11 @@ class QuarantineTest {
             awaitOnAllNodes(nodes, 1L, "TAPE.SUM", EARLY_KEY);
             awaitOnAllNodes(nodes, 2L, "TAPE.SUM", "repaired");
 
-            try (WireClient script = WireClient.to(nodes.node(0).port());
-                    WireClient client = WireClient.to(nodes.node(0).port())) {
+            assertAnAbortedWriteLoadsNoCheckpoint(nodes);
+
+            RondoServer primary = primaryOf(nodes);
+            try (WireClient script = WireClient.to(primary.port());
+                    WireClient client = WireClient.to(primary.port())) {
                 script.send("EVAL", "while true do end", "1", "busy"); // the primary answers no repair meanwhile
                 eventually(() -> client.call("GET", "busy") instanceof WireClient.Err);
                 client.call("MULTI");
@@ -70,9 +74,9 @@ class QuarantineTest {
                 assertEquals("OK", client.call("SET", "later", "x"));
                 IntStream.range(0, 3)
                         .mapToObj(nodes::node)
-                        .filter(node -> !node.group().isPrimary())
+                        .filter(node -> node != primary)
                         .forEach(node -> node.crash(0));
-                client.call("SET", "unconfirmed", "x"); // returns when the primary has given up
+                eventually(() -> !primary.group().isPrimary());
                 nodes.killAll();
             }
             nodes.start(0, 1, 2);
@@ -87,6 +91,26 @@ class QuarantineTest {
             assertEquals("OK", nodes.ask(2, "SET", "companion", "y"));
             awaitOnAllNodes(nodes, Arrays.asList(null, "y"), "MGET", "lost", "companion");
         }
+    }
+
+    private static RondoServer primaryOf(RestartingNodes nodes) {
+        return IntStream.range(0, 3)
+                .mapToObj(nodes::node)
+                .filter(node -> node.group().isPrimary())
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static void assertAnAbortedWriteLoadsNoCheckpoint(RestartingNodes nodes) {
+        nodes.awaitWhole(0, 1, 2);
+        RondoServer primary = primaryOf(nodes);
+        try (WireClient client = WireClient.to(primary.port())) {
+            client.call("RONDO", "LOCAL");
+            assertInstanceOf(WireClient.Err.class, client.call("TAPE.ABORT", "repaired", "5"));
+            awaitOnAllNodes(nodes, 2L, "TAPE.SUM", "repaired");
+            assertTrue(client.call("INFO", "raft").toString().contains("raft_checkpoints_loaded:1"));
+        }
+        nodes.awaitWhole(0, 1, 2);
     }
 
     @Test

@@ -361,7 +361,9 @@ public final class Call extends Invocation {
         if (effectSlot != null && !spec().is(Flag.READONLY)) {
             changes.of(effectSlot);
         }
-        changes.incomplete();
+        boolean namesItsKeys =
+                effectSlot != null && callerOrNull() != null && spec().is(Flag.WRITE) && spec().hasKeys();
+        changes.incomplete(namesItsKeys ? arguments() : null);
     }
 
     /**

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNullElse;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +19,7 @@ public record KeyAccess(int database, byte[] name, boolean isWrite, boolean need
     /** Describes all keys of a command that runs in a database. The target of MOVE or COPY may be an invalid one. */
     public static List<KeyAccess> of(int database, CommandSpec spec, byte[][] command) {
         List<byte[]> names = spec.hasRealKeys() ? spec.keysOrNone(command) : List.of();
-        Map<byte[], List<String>> flags = new IdentityHashMap<>();
+        IdentityHashMap<byte[], List<String>> flags = new IdentityHashMap<>();
         List<String> ofSpec = List.of(); // the last spec also describes the keys that no spec can find
         for (KeySpec each : spec.keySpecs()) {
             ofSpec = spec.keyFlags(each, command);

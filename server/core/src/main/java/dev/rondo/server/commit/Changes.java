@@ -3,6 +3,7 @@ package dev.rondo.server.commit;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The effects of one command or transaction until they are committed. In a cluster, each slot has its own {@link
@@ -57,12 +58,14 @@ public final class Changes {
     /**
      * Marks all effects as incomplete, because a fault has aborted a command. Nobody knows what the command did to the
      * changed slots.
+     *
+     * @param command see {@link Effects#abortedCommand}
      */
-    public void incomplete() {
+    public void incomplete(byte @Nullable [][] command) {
         if (!isEmpty()) {
-            first.incomplete();
+            first.incomplete(command);
         }
-        others.values().forEach(Effects::incomplete);
+        others.values().forEach(effects -> effects.incomplete(command));
     }
 
     /** Passes all effects to the commit path, slot by slot, and starts again without effects. */

@@ -20,6 +20,7 @@ public final class Effects {
     private @Nullable Slot slot;
     private long stamp;
     private boolean incomplete;
+    private byte @Nullable [][] abortedCommand;
     private boolean lost;
     private int size;
 
@@ -159,7 +160,13 @@ public final class Effects {
         return incomplete;
     }
 
-    void incomplete() {
+    /** The command that made the effects incomplete, if only its keys can have further changes; otherwise null. */
+    public byte @Nullable [][] abortedCommand() {
+        return abortedCommand;
+    }
+
+    void incomplete(byte @Nullable [][] command) {
+        abortedCommand = incomplete ? null : command;
         incomplete = true;
     }
 
@@ -186,6 +193,7 @@ public final class Effects {
         slot = null;
         stamp = 0;
         incomplete = false;
+        abortedCommand = null;
         lost = false;
     }
 }

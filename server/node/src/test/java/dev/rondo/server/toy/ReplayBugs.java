@@ -35,6 +35,17 @@ final class ReplayBugs {
                 });
     }
 
+    /** TAPE.ABORT throws at the primary, after its change. */
+    static CommandSpec aborting() {
+        return command("tape.abort", -2)
+                .flags(Flag.WRITE)
+                .keys(1, 1, 1, "RW", "insert")
+                .runs(call -> {
+                    TapeType.add(call);
+                    throw new IllegalStateException("a bug on purpose");
+                });
+    }
+
     private static CommandSpec buggy(String name, Consumer<Call> endOfReplay) {
         return command(name, -2)
                 .flags(Flag.WRITE, Flag.DENYOOM)

@@ -56,7 +56,8 @@ public enum TapeType implements TypeDefinition<Tape> {
                         .runs(TapeType::sum),
                 ReplayBugs.throwing(),
                 ReplayBugs.differing(),
-                ReplayBugs.misnaming());
+                ReplayBugs.misnaming(),
+                ReplayBugs.aborting());
     }
 
     static void add(Call call) {

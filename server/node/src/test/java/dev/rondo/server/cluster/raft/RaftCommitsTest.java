@@ -131,7 +131,7 @@ public class RaftCommitsTest {
     void anInterruptedCommandIsReplacedByItsResult() {
         Changes interrupted = new Changes(true);
         interrupted.of(slot);
-        interrupted.incomplete();
+        interrupted.incomplete(null);
         interrupted.commit(ledger, 1);
         assertArrayEquals(changes.ofAll(slot), term.openRecords().get(0));
     }
@@ -387,7 +387,7 @@ public class RaftCommitsTest {
         slot.add(Ascii.bytes("large"), new byte[2 * MAX_REQUEST_BYTES]);
         Changes interrupted = new Changes(true);
         interrupted.of(slot);
-        interrupted.incomplete();
+        interrupted.incomplete(null);
         interrupted.commit(ledger, 1);
         ledger.read(slot);
         Condition all = ledger.take();

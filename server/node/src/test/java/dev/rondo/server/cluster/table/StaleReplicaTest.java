@@ -138,7 +138,7 @@ class StaleReplicaTest {
                     slot, slot.position().nextVersion(NOW_MS), new byte[][] {Ascii.bytes("DEL"), Ascii.bytes("k")});
             Changes changes = new Changes(true);
             changes.of(slot);
-            changes.incomplete();
+            changes.incomplete(null);
             changes.commit(first.replication.commitPath(), NOW_MS);
             return slot;
         });

@@ -154,7 +154,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
     @Nullable Proposal append(Effects effects, long nowMs) {
         try {
             if (effects.isIncomplete()) {
-                invalidate("a fault has aborted a command");
+                rollBackAborted(effects);
                 return null;
             }
             return append(effects, LogRecord.encode(writers.get(), effects, nowMs));
@@ -261,6 +261,17 @@ final class KeyspaceLog implements ScriptCache.Listener {
         }
         tailTerm = null;
         return writes;
+    }
+
+    /** The client may repeat the command at each new primary. So these must not all load their checkpoints for it. */
+    private synchronized void rollBackAborted(Effects effects) {
+        byte[][] command = effects.abortedCommand();
+        if (command == null) {
+            invalidate("a fault has aborted a command");
+        } else {
+            markDirty(effects);
+            markDirty(command);
+        }
     }
 
     private synchronized void markDirty(Effects effects) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class Ipv6IT {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-    private final List<Integer> ports = RondoNodes.freePorts(2);
+    private final List<Integer> ports = new ArrayList<>();
     private final List<ServerProcess> nodes = new ArrayList<>();
 
     @TempDir
@@ -35,7 +35,7 @@ class Ipv6IT {
 
     @Test
     void aShardedClusterFormsAndNamesAddressesAsRedisDoes() {
-        startTwo("--gateway-port");
+        start(2, "--gateway-port");
         ServerProcess first = nodes.get(0);
 
         assertTrue(first.ask("CLIENT", "INFO").asText().contains(" laddr=[::1]:" + first.port() + " "));
@@ -49,7 +49,7 @@ class Ipv6IT {
     @Test
     @Tag("soak")
     void theToolsWorkInModeRaft() {
-        startTwo("--gateway-port", "--commit-mode", "raft");
+        start(3, "--gateway-port", "--commit-mode", "raft");
         askExtraPort("SET", "k", "v");
 
         tool("backup", folder.toString(), "--name", "b", "--from", address(0));
@@ -63,7 +63,7 @@ class Ipv6IT {
     @Test
     @Tag("soak")
     void aReplicatedServerRelaysAndAnswersAsASentinel() {
-        startTwo("--sentinel-port", "--cluster-enabled", "no");
+        start(3, "--sentinel-port", "--cluster-enabled", "no");
 
         for (ServerProcess node : nodes) {
             assertTrue(node.ask("CLIENT", "INFO").asText().contains(" addr=[::1]:"));
@@ -72,7 +72,8 @@ class Ipv6IT {
         assertTrue(askExtraPort("INFO").contains("address=::1:"));
     }
 
-    private void startTwo(String extraPort, String... directives) {
+    private void start(int count, String extraPort, String... directives) {
+        ports.addAll(RondoNodes.freePorts(count));
         for (int port : ports) {
             Path dir = RondoNodes.newFolder();
             List<String> command = new ArrayList<>(RondoNodes.commandLineOfLauncherWithoutC2());

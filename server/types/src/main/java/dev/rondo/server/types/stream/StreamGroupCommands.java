@@ -179,6 +179,7 @@ final class StreamGroupCommands {
             throw new CommandException("BUSYGROUP Consumer Group name already exists");
         }
         if (entry == null) {
+            call.requireEffectRoom(call.argument(2), 1, 0); // for the settings
             entry = call.writeOrAdd(call.argument(2), StreamValue.class, StreamValue::new);
             call.changed(entry);
         }

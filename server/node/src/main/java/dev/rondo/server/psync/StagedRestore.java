@@ -70,6 +70,11 @@ public final class StagedRestore {
         return Footprint.of(key, value) > MAX_WHOLE_BYTES;
     }
 
+    /** Whether one of these requests fails on a server that has lost the pieces before it. */
+    public static boolean needsEarlierPieces(SourceCommand request) {
+        return request.name().equals("RONDO") && !request.word(3).equals("0");
+    }
+
     /** Sends the pieces of a value. Compresses them only if they would take more memory than the value. */
     public void stage(Object value) {
         long memoryBytes = Footprint.of(key, value);

@@ -3,6 +3,7 @@ package dev.rondo.server.cli.transfer;
 import dev.rondo.server.persistence.snapshot.ImportingSlots;
 import dev.rondo.server.psync.SourceCommand;
 import dev.rondo.server.psync.StagedRestore;
+import dev.rondo.server.psync.UnfollowableException;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.resp.Ascii;
@@ -139,7 +140,12 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         }
         if (takesPieces && StagedRestore.isNeededFor(key, value)) {
             finish();
-            count(key, () -> restoreInPieces(key, value, expireAtMs));
+            pipeline.close(); // the pieces use its connection, and so replace it if it breaks
+            try {
+                count(key, () -> restoreInPieces(key, value, expireAtMs));
+            } finally {
+                pipeline = client.pipelined();
+            }
         } else {
             restore(key, expireAtMs, DumpPayload.of(value));
         }
@@ -149,10 +155,10 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         if (!replaces && repeating(() -> client.exists(key))) { // the target may have no room for a second copy
             throw new JedisDataException("BUSYKEY");
         }
-        StagedRestore staged = new StagedRestore("restore", database, key, request -> repeating(() -> run(request)));
+        StagedRestore staged = new StagedRestore("restore", database, key, this::runPatiently);
         try {
             staged.stage(value);
-            repeating(() -> run(staged.restore(expireAtMs, replaces)));
+            runPatiently(staged.restore(expireAtMs, replaces));
         } catch (JedisException e) {
             try {
                 run(staged.cleanUp());
@@ -161,7 +167,20 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
             }
             throw e;
         }
-        repeating(() -> run(staged.cleanUp()));
+        runPatiently(staged.cleanUp());
+    }
+
+    /** Goes on after a lost connection only with a request that would notice if a failover had lost writes. */
+    private void runPatiently(SourceCommand request) {
+        if (!StagedRestore.needsEarlierPieces(request)) {
+            repeating(() -> run(request));
+            return;
+        }
+        try {
+            TargetRetry.run("its pieces were refused", () -> repeating(() -> run(request)));
+        } catch (UnfollowableException e) {
+            throw new JedisDataException(String.valueOf(e.getMessage()));
+        }
     }
 
     /** Runs a request of a {@link StagedRestore} on the node that has its slot. */

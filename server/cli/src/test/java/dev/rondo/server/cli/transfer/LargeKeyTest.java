@@ -317,6 +317,15 @@ class LargeKeyTest {
     }
 
     @Test
+    void anImportGoesOnAfterALostReplyToItsLastStep() throws Exception {
+        try (RondoServer server = single();
+                BreakingProxy proxy = new BreakingProxy(server.port(), "RESTORE", false)) {
+            assertHas("exit 0: 1 keys", importTo(proxy.port(), file()));
+            assertHasOnlyTheKey(server.port());
+        }
+    }
+
+    @Test
     void fieldsMayExpireWhileTheirHashIsBuilt() throws Exception {
         HashValue hash = hash();
         VALUE.forEach((field, value) -> hash.expireAt(field, 1));
@@ -338,7 +347,7 @@ class LargeKeyTest {
             assertHas("too little memory", importTo(target.port(), file() + " --replace"));
             assertHas("too little memory", importTo(target.port(), "--from 127.0.0.1:" + source.port()));
             ask(target.port(), "CONFIG SET maxmemory-policy noeviction");
-            assertHas("the key 'large': OOM", importTo(target.port(), file() + " --replace --force"));
+            assertHas("were refused: OOM", importTo(target.port(), file() + " --replace --force"));
             assertEquals("old", ask(target.port(), "GET large"));
             assertEquals("1", ask(target.port(), "DBSIZE"));
         }

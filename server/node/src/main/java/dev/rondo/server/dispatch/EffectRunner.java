@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import java.util.HashSet;
+import java.util.Set;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.command.Call;
@@ -38,6 +40,7 @@ public final class EffectRunner {
     private static final String FAULT = "ERR the effect throws ";
 
     private final Call call;
+    private final Set<CommandSpec> haveThrown = new HashSet<>();
     private final ReplyWriter reply = new ReplyWriter(1024);
 
     public EffectRunner(Databases databases, CommandStats.Shard stats) {
@@ -86,7 +89,9 @@ public final class EffectRunner {
         } catch (CommandException e) {
             reply.error(e.getMessage());
         } catch (RuntimeException | StackOverflowError | AssertionError e) {
-            log.error("The effect {} throws", spec.fullName(), e);
+if (haveThrown.add(spec)) { // a bug can repeat with every write
+ log.error("The effect {} throws", spec.fullName(), e);
+}
             return FAULT + e;
         }
         return reply.lastError();

@@ -34,8 +34,7 @@ public final class LostKeys {
         public void report() {
             log.error(
                     "The key {} of database {} is not loaded, because an effect in the append-only log has failed",
-                    ConfigLine.quotedWord(
-                            Ascii.string(Arrays.copyOf(key.bytes(), Math.min(key.bytes().length, MAX_SHOWN_BYTES)))),
+                    Ascii.quoted(key.bytes(), MAX_SHOWN_BYTES),
                     database);
         }
     }

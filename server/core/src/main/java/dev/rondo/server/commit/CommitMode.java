@@ -113,6 +113,11 @@ public interface CommitMode {
                 });
     }
 
+    /** How much data this node's disk has room for, if all data must be on it. */
+    default long diskCapacityBytes() {
+        return Long.MAX_VALUE;
+    }
+
     /** The error if a request must not begin to write to the slot, for lack of room in its log. Counts the error. */
     default @Nullable String writeRefusal(Slot slot) {
         return null;

@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param held the slots that it serves or has a replica of
  * @param keys the number of keys in the served slots
  * @param roomBytes what its data leaves of its memory limit
+ * @param diskRoomBytes how much more data its disk has room for
  */
 public record BackupSourceStatus(
         String cluster,
@@ -31,6 +32,7 @@ public record BackupSourceStatus(
         int databases,
         long keys,
         long roomBytes,
+        long diskRoomBytes,
         long evictedKeys) {
     public byte[] encode() {
         return Ascii.bytes(String.join(
@@ -44,6 +46,7 @@ public record BackupSourceStatus(
                 "databases:" + databases,
                 "keys:" + keys,
                 "room_bytes:" + roomBytes,
+                "disk_room_bytes:" + diskRoomBytes,
                 "evicted_keys:" + evictedKeys));
     }
 
@@ -64,6 +67,7 @@ public record BackupSourceStatus(
                     Integer.parseInt(field.apply("databases")),
                     Long.parseLong(field.apply("keys")),
                     Long.parseLong(field.apply("room_bytes")),
+                    Long.parseLong(field.apply("disk_room_bytes")),
                     Long.parseLong(field.apply("evicted_keys")));
         } catch (NumberFormatException e) {
             throw new IOException("the status of a node can't be read", e);

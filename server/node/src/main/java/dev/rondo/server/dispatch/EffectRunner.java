@@ -1,7 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import java.util.HashSet;
-import java.util.Set;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.command.Call;
@@ -16,6 +14,8 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -89,9 +89,9 @@ public final class EffectRunner {
         } catch (CommandException e) {
             reply.error(e.getMessage());
         } catch (RuntimeException | StackOverflowError | AssertionError e) {
-if (haveThrown.add(spec)) { // a bug can repeat with every write
- log.error("The effect {} throws", spec.fullName(), e);
-}
+            if (haveThrown.add(spec)) { // a bug can repeat with every write
+                log.error("The effect {} throws", spec.fullName(), e);
+            }
             return FAULT + e;
         }
         return reply.lastError();

@@ -14,6 +14,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -115,6 +116,15 @@ final class SourceApplier {
         }
         if (failure != null) {
             throw new UnfollowableException(failure);
+        }
+    }
+
+    /** Refuses a data set for which the disk is too small. */
+    void checkDisk(long dataBytes) throws UnfollowableException {
+        long capacityBytes = node.commitMode().diskCapacityBytes();
+        if (dataBytes > capacityBytes) {
+            throw new UnfollowableException("the data of the source does not fit on the disk: it has "
+                    + InfoText.human(dataBytes) + ", and there is room for " + InfoText.human(capacityBytes));
         }
     }
 

@@ -51,6 +51,7 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
             throw new UnfollowableException("the data of the source does not fit into the heap: it needs "
                     + InfoText.human(survey.memoryBytes) + ", and there is room for " + InfoText.human(heapBytes));
         }
+        applier.checkDisk(survey.memoryBytes);
         largeValues = survey.largeValues;
         applier.apply(List.of(), applier.source()); // throws if the session was cancelled meanwhile
         libraries.replaceAll(survey.codes); // the last step that can be refused

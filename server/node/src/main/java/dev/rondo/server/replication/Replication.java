@@ -484,7 +484,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return streams.appended();
     }
 
-    /** Seconds since the peer last acknowledged anything; 0 if it has nothing to acknowledge. */
+    /** The age of the oldest change that the peer has not acknowledged; 0 if there is none. */
     public long lagSeconds(NodeId peer) {
         PeerStream stream = streams.present(peer);
         return stream == null ? 0 : stream.lagSeconds();

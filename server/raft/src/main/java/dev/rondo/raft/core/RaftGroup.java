@@ -265,6 +265,14 @@ public final class RaftGroup {
         return leadership == null ? null : leadership.readySuccessor();
     }
 
+    /** The first of these members that votes and {@link #hasCaughtUp}; null if there is none. */
+    public @Nullable MemberId caughtUpVoter(List<MemberId> candidates) {
+        return candidates.stream()
+                .filter(each -> members().voters().contains(each) && hasCaughtUp(each))
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Asks a voter to take over. Until then, or for an election timeout, nothing can be proposed. */
     public boolean transferLeadership(MemberId successor) {
         return leadership != null && leadership.transferTo(successor);

@@ -116,6 +116,21 @@ class DiskBudgetIT {
     }
 
     @Test
+    void replicaOfKeepsTheKeysIfItsSourceDoesNotFitOnTheDisk() throws IOException {
+        try (RondoGroup group = startCache(320, "async");
+                ServerProcess source = RondoNodes.plain()) {
+            ServerProcess primary = group.primary();
+            assertEquals(OK, primary.ask("SET", "kept", "before"));
+            assertEquals(OK, write(source, 80, Integer.MAX_VALUE));
+
+            primary.ask("REPLICAOF", "127.0.0.1", Integer.toString(source.port()));
+
+            await().atMost(PATIENCE).until(() -> primary.output().contains("does not fit on the disk"));
+            assertEquals("before", primary.ask("GET", "kept").asText());
+        }
+    }
+
+    @Test
     void noNodeInModeRaftEndsOnSmallOrFullDisks() throws Exception {
         try (RondoCluster cluster = RondoCluster.startIn(mount(3, 320), "--commit-mode", "raft")) {
             ServerProcess away = cluster.replicaOf("k");

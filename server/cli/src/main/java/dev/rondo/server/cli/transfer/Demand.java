@@ -56,12 +56,18 @@ final class Demand implements RdbFileReader.Visitor {
     }
 
     /** Assumes the worst case, in which the node has none of the keys yet. */
-    void checkMemory(String address, BackupSourceStatus status) throws IOException {
-        check(address, status.held().stream().mapToLong(slot -> slotBytes[slot]).sum(), status.roomBytes());
+    void checkRoom(String address, BackupSourceStatus status) throws IOException {
+        long bytes = status.held().stream().mapToLong(slot -> slotBytes[slot]).sum();
+        check(address, bytes, status.roomBytes());
+        if (bytes > status.diskRoomBytes()) {
+            throw new IOException("the disk of " + address + " is too small: its share of the " + what + " has "
+                    + InfoText.human(bytes) + ", and it has room for " + InfoText.human(status.diskRoomBytes())
+                    + ". If the cluster has many of these keys already, add " + Restore.FORCE);
+        }
     }
 
     /** Checks each node. A gateway, or a user without the right to ask the nodes, allows only a check of the sum. */
-    void checkMemory(Remote target) throws IOException {
+    void checkRoom(Remote target) throws IOException {
         if (!target.isRondo()) {
             return;
         }
@@ -77,7 +83,7 @@ final class Demand implements RdbFileReader.Visitor {
             return;
         }
         for (LinkedNode node : nodes) {
-            checkMemory(node.address(), node.status());
+            checkRoom(node.address(), node.status());
         }
     }
 

@@ -194,7 +194,7 @@ public final class Import {
     private static void check(Demand demand, KeyCopier copier, Remote target, ParseResult options) throws IOException {
         demand.databases().forEach(copier::checkDatabase);
         if (!options.hasMatchedOption(Restore.FORCE)) {
-            demand.checkMemory(target);
+            demand.checkRoom(target);
         }
     }
 

@@ -114,7 +114,7 @@ public final class Restore {
         for (LinkedNode node : nodes) {
             demand.checkDatabases(node.address(), node.status());
             if (!isForced) {
-                demand.checkMemory(node.address(), node.status());
+                demand.checkRoom(node.address(), node.status());
             }
         }
         return nodes;

@@ -189,6 +189,7 @@ public final class SnapshotSessions {
                 databases.count(),
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
                 Math.max(0, roomBytes),
+                Math.max(0, node.get().commitMode().diskCapacityBytes() - memory.dataBytes()),
                 node.get().commandStats().sum(shard -> shard.evicted));
     }
 }

@@ -45,6 +45,9 @@ final class DiskBudget implements WriteRetry {
     /** For the margin, the reserve, and the segments that even a small WAL has. */
     private static final long NEEDED_BASE_BYTES = 512 * MB;
 
+    /** The part of that which no checkpoint can free. */
+    private static final long LEAST_BASE_BYTES = 200 * MB;
+
     /** A file system can take this long to count the room of a deleted file as free. */
     private static final long FREEING_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -162,6 +165,11 @@ final class DiskBudget implements WriteRetry {
     /** From now on, a write without room fails, so that the node can stop. */
     void stopWaiting() {
         isClosing = true;
+    }
+
+    /** The most data with which the disk is not full: it must hold two checkpoints. */
+    long capacityBytes() {
+        return Math.max(0, sizes.totalBytes() - LEAST_BASE_BYTES) / 2;
     }
 
     boolean isFull() {

@@ -44,6 +44,9 @@ public interface GroupData extends AutoCloseable {
     /** Begins a checkpoint of a group, although another node may still need its log. */
     void checkpoint(RaftNode node, int group);
 
+    /** Tells in which groups this node takes no entries, because its disk is full. A bit for each. */
+    default void paused(long groups) {}
+
     /** Takes a message from the data of another node. */
     void received(NodeId from, byte[] body) throws IOException;
 

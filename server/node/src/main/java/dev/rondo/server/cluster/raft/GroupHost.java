@@ -354,6 +354,8 @@ final class GroupHost implements AutoCloseable {
 
     void limit(PeerDisks.Limits limits) {
         node.pauseFollowing(group -> (limits.paused() >>> group & 1) != 0);
+        data.paused(limits.paused());
+        served.capacityBytes(disk.capacityBytes());
         if (served.markWithoutDisk(limits.refusing())) {
             node.later(data.stateMachine()::progressed); // writes that are held back get their error
         }
@@ -404,10 +406,7 @@ final class GroupHost implements AutoCloseable {
         if (loaded.contains(identities.in(group))) {
             return;
         }
-        node.<@Nullable MemberId>execute(group, raft -> loaded.stream()
-                        .filter(each -> raft.members().voters().contains(each) && raft.hasCaughtUp(each))
-                        .findFirst()
-                        .orElse(null))
+        node.<@Nullable MemberId>execute(group, raft -> raft.caughtUpVoter(loaded))
                 .thenAccept(successor -> {
                     if (successor != null) {
                         transfer(group, successor);

@@ -153,6 +153,11 @@ public final class RaftCommits implements CommitMode {
     }
 
     @Override
+    public long diskCapacityBytes() {
+        return served.capacityBytes();
+    }
+
+    @Override
     public long maxRequestBytes() {
         return maxRequestBytes;
     }

@@ -2,10 +2,8 @@ package dev.rondo.server.persistence.aof;
 
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.KeyAccess;
-import dev.rondo.server.config.ConfigLine;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.resp.Ascii;
-import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

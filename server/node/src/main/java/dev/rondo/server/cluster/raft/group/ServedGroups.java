@@ -13,6 +13,7 @@ public final class ServedGroups {
     private final AtomicReferenceArray<@Nullable LeaderTerm> terms = new AtomicReferenceArray<>(SlotGroups.GROUPS);
     private final AtomicLong fullLogs = new AtomicLong(); // a bit for each group
     private volatile long withoutDisk; // the same
+    private volatile long capacityBytes = Long.MAX_VALUE;
     private final LongAdder diskRefusals = new LongAdder();
     private final LongAdder refusals = new LongAdder();
     private final LongAdder endedTerms = new LongAdder();
@@ -29,6 +30,15 @@ public final class ServedGroups {
         long before = withoutDisk;
         withoutDisk = groups;
         return before != groups;
+    }
+
+    /** See {@link CommitMode#diskCapacityBytes}. */
+    public long capacityBytes() {
+        return capacityBytes;
+    }
+
+    public void capacityBytes(long bytes) {
+        capacityBytes = bytes;
     }
 
     /** Whether any group takes no writes because of full disks. */

@@ -71,6 +71,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
     private volatile @Nullable Proposal lastWrite;
     private volatile Contents contents = Contents.INCOMPLETE;
     private volatile long offset;
+    private volatile boolean isFull;
     private Consumer<Effects> observer = effects -> {};
 
     KeyspaceLog(Databases databases, Supplier<CommandTable> commands) {
@@ -200,11 +201,16 @@ final class KeyspaceLog implements ScriptCache.Listener {
         return new Proposal(serving, number);
     }
 
+    /** Sets whether writes are refused for lack of room. */
+    synchronized void markFull(boolean yes) {
+        isFull = yes;
+    }
+
     /** The limits for writes don't apply to the text of a script, and EVAL_RO is never held back. */
     @Override
     public void added(byte[] script) {
         LeaderTerm serving = term;
-        if (serving == null || serving.waitingBytes() + script.length > MAX_WAITING_BYTES) {
+        if (serving == null || isFull || serving.waitingBytes() + script.length > MAX_WAITING_BYTES) {
             return;
         }
         append(LogRecord.begin(writers.get(), LogRecord.SCRIPT).bytes(script).content());

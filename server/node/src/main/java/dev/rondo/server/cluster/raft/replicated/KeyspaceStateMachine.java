@@ -216,13 +216,14 @@ final class KeyspaceStateMachine implements StateMachine {
         taskAtTick = lastTask;
         log.trimTail();
         RepairReceiver repair = state.repair();
+        repair.tick();
         if (log.contents() == KeyspaceLog.Contents.INVALID) {
             if (!awaitsReload && lastRestore.isDone()) {
                 awaitsReload = true;
                 node.reload(GROUP);
             }
         } else if (repair.isReceiving()) {
-            if ((repair.tick() || unservedTerm != null)
+            if ((repair.isStalled() || unservedTerm != null)
                     && lastTask.isDone()
                     && !parts.databases().isReplaying()) {
                 change(parts.replayer(), this::endRepair);
@@ -231,7 +232,7 @@ final class KeyspaceStateMachine implements StateMachine {
             decline(node, unservedTerm);
         } else if (!repair.isNeeded()) {
             decliningTicks = 0;
-        } else if (leader != null && !parts.databases().isReplaying()) {
+        } else if (leader != null && repair.mayAsk() && !parts.databases().isReplaying()) {
             NodeId primary = parts.peers().node(leader);
             if (primary != null) {
                 parts.sender().send(primary, PeerSender.Kind.REPAIR, repair.request());
@@ -252,9 +253,12 @@ final class KeyspaceStateMachine implements StateMachine {
     private void decline(RaftNode node, LeaderTerm term) {
         if (decliningTicks++ < MAX_DECLINING_TICKS) {
             List<MemberId> ready = parts.peers().loaded(GROUP, MAX_HEARTBEAT_AGE_NS);
-            if (!ready.isEmpty()) {
-                node.transfer(GROUP, ready.get(decliningTicks % ready.size()));
-            }
+            node.<@Nullable MemberId>execute(GROUP, raft -> raft.caughtUpVoter(ready))
+                    .thenAccept(successor -> {
+                        if (successor != null) {
+                            node.transfer(GROUP, successor);
+                        }
+                    });
         } else if (log.isClean()) {
             serve(term);
         } else {

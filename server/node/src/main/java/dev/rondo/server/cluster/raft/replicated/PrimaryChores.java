@@ -17,6 +17,12 @@ final class PrimaryChores {
     /** One step of the scrub in each second. */
     private static final int SCRUB_TICKS = 10;
 
+    /**
+     * What repairs may append while the log refuses writes. A primary with a full disk can hand over only to a repaired
+     * replica. This fits into the margin that the disk keeps free.
+     */
+    private static final long MAX_BYTES_WHILE_FULL = 16L << 20;
+
     private static final Logger logger = LoggerFactory.getLogger(PrimaryChores.class);
 
     private final GroupParts parts;
@@ -25,6 +31,7 @@ final class PrimaryChores {
     private final RepairSender repairs;
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private int ticks;
+    private long bytesBeforeFull;
 
     PrimaryChores(GroupParts parts, ReplicatedState state, ScriptLanes scripts) {
         this.parts = parts;
@@ -40,10 +47,13 @@ final class PrimaryChores {
     /** Called ten times a second, by one thread. */
     void tick() {
         LeaderTerm term = state.log().term();
-        if (term != null && (term.isBacklogFull() || parts.served().refuses(KeyspaceStateMachine.GROUP))) {
+        boolean isFull = parts.served().refuses(KeyspaceStateMachine.GROUP);
+        state.log().markFull(isFull);
+        bytesBeforeFull = isFull ? bytesBeforeFull : repairs.sentBytes();
+        if (term != null && (term.isBacklogFull() || repairs.sentBytes() - bytesBeforeFull > MAX_BYTES_WHILE_FULL)) {
             return;
         }
-        boolean scrubs = ++ticks % SCRUB_TICKS == 0 && state.scrub().isDue();
+        boolean scrubs = ++ticks % SCRUB_TICKS == 0 && !isFull && state.scrub().isDue();
         boolean hasWork =
                 repairs.hasWork() || term != null && (scrubs || state.repair().isNeeded());
         if (hasWork && !isRunning.getAndSet(true)) {

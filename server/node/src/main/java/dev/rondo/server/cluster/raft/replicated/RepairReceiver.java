@@ -56,6 +56,9 @@ final class RepairReceiver {
     /** The writes that are held back may take this part of the free heap. */
     private static final int HELD_SHARE = 4;
 
+    /** The pause after a failed answer doubles up to so many ticks, which is five minutes. */
+    private static final int MAX_PAUSE_TICKS = 3000;
+
     private static final Logger logger = LoggerFactory.getLogger(RepairReceiver.class);
 
     private final Databases databases;
@@ -64,6 +67,7 @@ final class RepairReceiver {
     private final Consumer<LogRecord.Unit> units;
     private final AtomicInteger silentTicks = new AtomicInteger();
     private volatile @Nullable Arrival arrival;
+    private volatile int pauseTicks;
     private int fewestKeys = Integer.MAX_VALUE;
     private int vainAnswers;
 
@@ -85,9 +89,19 @@ final class RepairReceiver {
         return arrival != null;
     }
 
-    /** Counts a tick of the present answer. Returns whether its primary seems to have given it up. */
-    boolean tick() {
-        return silentTicks.incrementAndGet() > MAX_SILENT_TICKS;
+    /** Called ten times a second. */
+    void tick() {
+        silentTicks.updateAndGet(ticks -> Math.min(ticks + 1, MAX_PAUSE_TICKS));
+    }
+
+    /** Whether the primary seems to have given up the present answer. */
+    boolean isStalled() {
+        return silentTicks.get() > MAX_SILENT_TICKS;
+    }
+
+    /** False for some time after a failed answer. The next one may fail too, and each takes room in all logs. */
+    boolean mayAsk() {
+        return silentTicks.get() >= pauseTicks;
     }
 
     /** The message for the primary. It can be repeated at any time. */
@@ -154,6 +168,7 @@ final class RepairReceiver {
             units.accept((LogRecord.Unit) LogRecord.decode(present.held.remove()));
         }
         arrival = null;
+        pauseTicks = present.unstoredKeys == 0 ? 0 : Math.min(2 * pauseTicks + 1, MAX_PAUSE_TICKS);
         int left = log.dirtyKeys().size();
         if (left >= fewestKeys && ++vainAnswers == MAX_VAIN_ANSWERS) {
             log.invalidate("writes spread the keys to roll back too fast");
@@ -177,6 +192,7 @@ final class RepairReceiver {
         private final Set<Key> wanted = new HashSet<>();
         private final Queue<byte[]> held = new ArrayDeque<>();
         private long heldBytes;
+        private int unstoredKeys;
         private final List<Object> values = new ArrayList<>(); // of the first key, if it is wanted
         private int endedValues; // of the first key
         private @Nullable PieceReader pieces; // of its next value
@@ -188,6 +204,7 @@ final class RepairReceiver {
                     .filter(name ->
                             log.dirtyKeys().contains(name) || suspects.names().contains(name))
                     .forEach(wanted::add);
+            unstoredKeys = wanted.size();
         }
 
         void add(byte[] piece, boolean hasMore) {
@@ -242,6 +259,7 @@ final class RepairReceiver {
                 LogRecord.KeyHeader key = keys.remove();
                 if (wanted.remove(key.name())) {
                     store(key);
+                    unstoredKeys--;
                 }
                 values.clear();
                 endedValues = 0;

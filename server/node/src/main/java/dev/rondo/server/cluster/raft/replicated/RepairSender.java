@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * The primary's side of a repair; see {@link RepairReceiver}. It freezes the values that a replica has asked for, and
  * appends them to the log in pieces, while clients go on changing them. It answers one request at a time.
  *
- * <p>Any thread may call {@link #requested} and {@link #hasWork}. The other methods run one at a time.
+ * <p>Any thread may call {@link #requested}, {@link #hasWork} and {@link #sentBytes}. The others run one at a time.
  */
 final class RepairSender {
     /** A slot is locked for one piece at a time. */
@@ -56,6 +56,7 @@ final class RepairSender {
     private final Queue<FrozenValue> unsent = new ConcurrentLinkedQueue<>();
     private @Nullable LeaderTerm term;
     private int restSteps;
+    private final LongAdder sentBytes = new LongAdder();
 
     RepairSender(Databases databases, KeyspaceLog log) {
         this.databases = databases;
@@ -111,7 +112,7 @@ final class RepairSender {
         // Replicas often need the same keys, and each one reads all answers.
         answers.values().stream().filter(each -> each.offset > reached).forEach(each -> names.removeAll(each.names));
         if (!names.isEmpty()) {
-            NamedSlots.locked(databases, names, all -> log.append(serving, freeze(names)));
+            NamedSlots.locked(databases, names, all -> append(serving, freeze(names)));
             answers.put(from, new Answer(log.offset(), names));
         }
     }
@@ -139,9 +140,18 @@ final class RepairSender {
             if (i > 0 && serving.waitingBytes() > MAX_WAITING_BYTES) {
                 return;
             }
-            log.append(serving, nextRecord());
+            append(serving, nextRecord());
             restSteps += i == 1 ? 1 : 0;
         }
+    }
+
+    private void append(LeaderTerm serving, byte[] record) {
+        log.append(serving, record);
+        sentBytes.add(record.length);
+    }
+
+    long sentBytes() {
+        return sentBytes.sum();
     }
 
     private byte[] nextRecord() {

@@ -149,6 +149,11 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     }
 
     @Override
+    public long diskCapacityBytes() {
+        return served.capacityBytes();
+    }
+
+    @Override
     public long maxRequestBytes() {
         return KeyspaceLog.MAX_REQUEST_BYTES;
     }

@@ -161,6 +161,14 @@ public final class ReplicatedData implements GroupData {
         }
     }
 
+    /** A rollback needs new entries, and the checkpoint that makes room for them needs clean keys. */
+    @Override
+    public void paused(long groups) {
+        if (groups != 0 && !log.dirtyKeys().isEmpty()) {
+            log.invalidate("its disk has no room for a rollback");
+        }
+    }
+
     @Override
     public void received(NodeId from, byte[] body) {
         chores.repairRequested(from, body);

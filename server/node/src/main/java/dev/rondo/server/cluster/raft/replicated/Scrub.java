@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.raft.replicated;
 
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
@@ -13,6 +14,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.replication.digest.SlotDigest;
+import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finds the keys that differ between the nodes although no effect has failed. The primary appends the digests of some
@@ -34,6 +38,8 @@ final class Scrub {
     private static final int MAX_KEYS = 1000;
     private static final int MAX_HASHED_BYTES = 1 << 20;
     private static final int MAX_NAME_BYTES = 64 << 10;
+
+    private static final Logger logger = LoggerFactory.getLogger(Scrub.class);
 
     private final Databases databases;
     private final KeyspaceLog log;
@@ -133,7 +139,7 @@ final class Scrub {
 
         void add(Entry entry) {
             byte[] name = entry.name();
-            long bytes = entry.unpacked() instanceof Value value ? value.accountedBytes() : Footprint.of(entry);
+            long bytes = bytesOf(entry);
             boolean hasContent = bytes <= MAX_HASHED_BYTES;
             nameBytes += name.length;
             if (name.length <= MAX_NAME_BYTES) {
@@ -143,13 +149,20 @@ final class Scrub {
         }
     }
 
+    private static long bytesOf(Entry entry) {
+        return entry.unpacked() instanceof Value value ? value.accountedBytes() : Footprint.of(entry);
+    }
+
     /** Without the content, it covers type, length and expiry. Hashing a large value would stall clients. */
     private static long digestOf(Entry entry, boolean hasContent) {
         Object value = entry.value();
         long length = value instanceof Value collection ? collection.size() : StringValue.length(value);
-        long ofValue = hasContent
-                ? SlotDigest.hashOf(value)
-                : length << Integer.SIZE ^ entry.type().redisName().hashCode();
+        long ofValue = length << Integer.SIZE ^ entry.type().redisName().hashCode();
+        try {
+            ofValue = hasContent ? SlotDigest.hashOf(value) : ofValue;
+        } catch (RuntimeException e) { // the pass must get past this key
+            logger.error("The scrub can't read the key {}", Ascii.quoted(entry.name()), e);
+        }
         return ofValue * 0x9e3779b97f4a7c15L + entry.expireAtMs();
     }
 
@@ -192,7 +205,11 @@ final class Scrub {
         List<byte[]> names = new ArrayList<>();
         long next = surplusCursors.getOrDefault(slot, 0L);
         do {
-            next = slot.scan(next, entry -> names.add(entry.name()));
+            next = slot.scan(next, entry -> {
+                if (isWholeSlot || bytesOf(entry) <= Quarantine.MAX_KEPT_BYTES) { // a guess is not worth more
+                    names.add(entry.name());
+                }
+            });
         } while (next != 0 && names.size() < 2 * MAX_KEYS);
         surplusCursors.put(slot, next);
         surplusCursors.remove(slot, 0L);

@@ -161,6 +161,7 @@ final class MemoryGroup {
     final class Node implements GroupStore, SlotStateMachine.Listener {
         final Databases databases = new Databases(2, Slot.Role.PRIMARY, BuiltIns.TYPES);
         final ScriptLanes scripts = new ScriptLanes(() -> fail("no script runs"), false, () -> 0);
+        final ServedGroups served = new ServedGroups();
         final PauseGate pauseGate = new PauseGate();
         final ReplicatedData data;
         long commandTimeMs = NOW_MS;
@@ -189,7 +190,7 @@ final class MemoryGroup {
             data = new ReplicatedData(
                     new GroupParts(
                             databases,
-                            new ServedGroups(),
+                            served,
                             files,
                             transfers,
                             peers,

@@ -168,6 +168,27 @@ class RepairTest {
     }
 
     @Test
+    void aPrimaryWithAFullDiskRepairsItsSuccessorsAndLogsNothingElse() throws Exception {
+        primary.run(0, "UNREPLAYABLE queue");
+        primary.served.markWithoutDisk(1);
+        awaitRepair();
+        long offset = primary.data.offset();
+        primary.scripts.cache().define(Ascii.bytes("return 1"), false);
+        group.heal();
+        assertEquals(offset, primary.data.offset());
+    }
+
+    @Test
+    void aReplicaWithAFullDiskRollsBackWithoutThePrimary() {
+        Node replica = replicas.get(0);
+        group.dropsRepairRequests = true;
+        replica.run(0, "DEL queue");
+        replica.data.paused(1);
+        group.heal();
+        assertEquals(2, replica.machine().loads());
+    }
+
+    @Test
     void aCheckpointKeepsTheNeedForARepair() {
         Node replica = replicas.get(0);
         group.dropsRepairRequests = true;

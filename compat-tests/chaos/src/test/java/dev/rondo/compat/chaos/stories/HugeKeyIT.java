@@ -27,6 +27,8 @@ class HugeKeyIT {
     private static final int SOAK_MB = Integer.getInteger("rondo.huge-key-mb", 300);
     private static final String SOAK_HEAP = (SOAK_MB * 17 / 10 + 64) + "m";
     private static final String[] DEBUG = {"--enable-debug-command", "yes"};
+    private static final String WITH_AOF =
+            "--enable-debug-command yes --appendonly yes --auto-aof-rewrite-percentage 0 --rdbcompression no";
     private static final int TIMEOUT_S = 300;
 
     @TempDir
@@ -52,22 +54,13 @@ class HugeKeyIT {
         List<String> server = RondoNodes.commandLineAsUsersDo(SOAK_HEAP);
         String backup = backups.resolve("one").toString();
         List<Reply> content;
-        try (RondoCluster cluster = RondoCluster.startOf(
-                server,
-                1,
-                DEBUG[0],
-                DEBUG[1],
-                "--appendonly",
-                "yes",
-                "--auto-aof-rewrite-percentage",
-                "0",
-                "--save",
-                "")) {
+        try (RondoCluster cluster = RondoCluster.startOf(server, 1, WITH_AOF.split(" "))) {
             content = create(key, cluster.node(0), SOAK_MB);
             tool("backup", backups.toString(), "--name", "one", "--from", addressOf(cluster.node(0)));
             tool("backup", "verify", backup);
             ServerProcess joined = cluster.addNode();
             cluster.awaitOk();
+            cluster.nodes().forEach(node -> node.ask("CONFIG", "SET", "save", ""));
             cluster.node(0).stop();
             joined.stop();
             assertHas(content, joined.restart());

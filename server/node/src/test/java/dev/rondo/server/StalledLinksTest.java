@@ -13,6 +13,7 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.transport.FaultyProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -68,7 +69,7 @@ class StalledLinksTest {
 
     private static FaultyProxy proxy(int target) {
         try {
-            return new FaultyProxy(new InetSocketAddress("127.0.0.1", target));
+            return new FaultyProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), target));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

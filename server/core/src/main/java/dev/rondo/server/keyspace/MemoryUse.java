@@ -81,6 +81,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long nominalHeapBytes = Long.MAX_VALUE;
     private volatile long defaultLimitBytes = Long.MAX_VALUE;
     private volatile boolean hasRunOut;
+    private volatile long grantedBytes;
     private volatile long peakBytes;
     private volatile long logBytes;
     private volatile EvictionRules rules = EvictionRules.NONE;
@@ -358,6 +359,16 @@ public final class MemoryUse implements MemoryBudget {
 
     private long hardLimitBytes() {
         return headroomBytes + heapBytes; // in this order, because the limit is the largest long until both are set
+    }
+
+    /** Sets what a primary may add to this node at once. */
+    public void grantedBytes(long bytes) {
+        grantedBytes = bytes;
+    }
+
+    /** The memory that clients may keep. A replica can't wait for their eviction when a granted write arrives. */
+    public long ungrantedBytes() {
+        return Math.max(freeBytes() - grantedBytes, headroomBytes);
     }
 
     /** The memory that clients and reservations may take together. They always have the headroom. */

@@ -83,7 +83,7 @@ public final class ClientEvictor {
     }
 
     private long freeBytes() {
-        return node.databases().memory().clientLimitBytes();
+        return node.databases().memory().ungrantedBytes();
     }
 
     /** Leaves most of the free memory to users, for their large requests and replies. */

@@ -337,6 +337,30 @@ class LargeKeyTest {
     }
 
     @Test
+    void piecesWithoutPaddingDontGetAroundMaxmemory() throws Exception {
+        byte[] payload = DumpPayload.of(new byte[1 << 20]);
+        int length = payload.length - DumpPayload.footer(0, 0).length;
+        byte[] footer = Arrays.copyOfRange(payload, length, payload.length);
+        byte[][] restore = Stream.of(("RONDO RESTORE s p k " + length + " footer 0 NX").split(" "))
+                .map(word -> word.equals("footer") ? footer : Ascii.bytes(word))
+                .toArray(byte[][]::new);
+        try (RondoServer server = single()) {
+            call(
+                    server.port(),
+                    Ascii.bytes("RPUSH"),
+                    Ascii.bytes("s"),
+                    Arrays.copyOf(payload, DumpPayload.PIECE_BYTES));
+            ask(server.port(), "CONFIG SET maxmemory 1");
+
+            assertHas(
+                    "OOM",
+                    assertThrows(JedisException.class, () -> call(server.port(), restore))
+                            .getMessage());
+            assertEquals("0", ask(server.port(), "DBSIZE"));
+        }
+    }
+
+    @Test
     void anImportThatCantFitChangesNothing() throws Exception {
         try (RondoServer source = single();
                 RondoServer target = single("maxmemory 2mb", "maxmemory-policy allkeys-lru")) {

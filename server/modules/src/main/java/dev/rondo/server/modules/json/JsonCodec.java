@@ -94,9 +94,10 @@ final class JsonCodec extends ModuleCodec<JsonDocument> {
     }
 
     private static final class Reader implements ItemReader {
-        private record Level(boolean isObject, JsonArray.Builder values) {}
+        private record Unfinished(boolean isObject, JsonArray.Builder values) {}
 
-        private final ArrayDeque<Level> open = new ArrayDeque<>(List.of(new Level(false, new JsonArray.Builder())));
+        private final ArrayDeque<Unfinished> open =
+                new ArrayDeque<>(List.of(new Unfinished(false, new JsonArray.Builder())));
 
         @Override
         public void readNext(RdbReader in) throws RdbFormatException {
@@ -110,7 +111,7 @@ final class JsonCodec extends ModuleCodec<JsonDocument> {
                 open.element().values.add(closed);
             } else {
                 require((item == OPEN_ARRAY || item == OPEN_OBJECT) && levelsLeft > 0);
-                open.push(new Level(item == OPEN_OBJECT, new JsonArray.Builder()));
+                open.push(new Unfinished(item == OPEN_OBJECT, new JsonArray.Builder()));
             }
         }
 
@@ -129,7 +130,7 @@ final class JsonCodec extends ModuleCodec<JsonDocument> {
             }
         }
 
-        private static Container build(Level level) throws RdbFormatException {
+        private static Container build(Unfinished level) throws RdbFormatException {
             JsonArray values = level.values.build();
             if (!level.isObject) {
                 return values;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskBudgetTest {
     private static final long MB = 1 << 20;
     private static final long DATA_BYTES = 128 * MB;
-    private static final IOException NO_SPACE = new IOException("No space left on device");
+    private final IOException noSpace = new IOException("No space left on device");
 
     private RaftFolder folder;
     private DiskBudget disk;
@@ -88,19 +88,19 @@ class DiskBudgetTest {
         assertFalse(isFullWith(1000));
         assertEquals(DiskReserve.MIN_BYTES, Files.size(folder.reserve()));
         while (Files.size(folder.reserve()) > 0) {
-            assertTrue(disk.awaitRoom(NO_SPACE));
+            assertTrue(disk.awaitRoom(noSpace));
             assertEquals(0, nowNs);
         }
         assertTrue(disk.isFull());
 
         AtomicBoolean isAlive = new AtomicBoolean();
         disk.watched(neverRun -> {}).execute(() -> isAlive.set(true));
-        assertTrue(disk.awaitRoom(NO_SPACE));
+        assertTrue(disk.awaitRoom(noSpace));
         assertTrue(nowNs > 0);
         assertTrue(isAlive.get());
 
         disk.stopWaiting();
-        assertFalse(disk.awaitRoom(NO_SPACE));
+        assertFalse(disk.awaitRoom(noSpace));
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
@@ -150,8 +151,16 @@ public final class PieceCommands {
         if (value.isEmpty()) {
             throw new RdbFormatException("a step without members");
         }
-        call.requireRoom(Math.max(0, pieces.footprintBytes() + value.footprintBytes() - bytesBefore));
+        requireGrowth(call, pieces.footprintBytes() + value.footprintBytes() - bytesBefore);
         return partial;
+    }
+
+    /** The gates have admitted only the memory of the pieces, and compressed ones can stand for much more. */
+    private static void requireGrowth(Call call, long bytes) {
+        if (bytes > 0 && !call.mustObey() && call.databases().memory().isOverfull()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+        call.requireRoom(Math.max(0, bytes));
     }
 
     private static <V extends Value> Entry begin(Call call, byte[] name, MemberDecoder<V> members) {
@@ -200,7 +209,7 @@ public final class PieceCommands {
         if (payload.members() == null) {
             long stagedBytes = Footprint.of(staged);
             value = payload.readValue();
-            call.requireRoom(Math.max(0, Footprint.of(staged.name(), value) - stagedBytes));
+            requireGrowth(call, Footprint.of(staged.name(), value) - stagedBytes);
         } else {
             value = readMembers(call, staged, payload, Long.MAX_VALUE).value();
             if (value instanceof HashValue hash) {

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import java.net.InetAddress;
+import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,8 +108,7 @@ class Ipv6IT {
     }
 
     private String askExtraPort(String... command) {
-        InetSocketAddress address =
-                new InetSocketAddress(InetAddress.getAllByName("::1")[0], RondoNodes.gatewayPort(ports.get(0)));
+        InetSocketAddress address = new InetSocketAddress(NetUtil.LOCALHOST6, RondoNodes.gatewayPort(ports.get(0)));
         try (RespConnection connection = RespConnection.to(address, (int) PATIENCE.toMillis())) {
             return connection.command(command).asText();
         }

@@ -162,6 +162,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has missed a scheduled backup"
           description: "The log of the coordinator says why."
+      - alert: RondoLargeMessagesLost
+        expr: increase(rondo_raft_leaderships_blocked_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The heartbeats of {{ $labels.instance }} have reached other nodes, but its data has not"
+          description: "Check the MTU, firewalls and proxies between the nodes."
       - alert: RondoReplicaRepaired
         expr: increase(rondo_raft_writes_not_replayed_total[1h]) + increase(rondo_raft_scrub_differences_total[1h]) > 0
         labels:

@@ -90,7 +90,7 @@ class FormatVersionTest {
         Set<String> kinds = new TreeSet<>();
         try (Stream<Path> files = Files.walk(folder)) {
             for (Path file : files.toList()) {
-                if (Files.isRegularFile(file) && Files.size(file) > 0 && !isUnfinished(file)) {
+                if (Files.isRegularFile(file) && Files.size(file) > 0 && !isNeverRead(file)) {
                     kinds.add(checkFile(file, directives));
                 }
             }
@@ -98,9 +98,9 @@ class FormatVersionTest {
         return kinds;
     }
 
-    /** No node reads such a file. */
-    private static boolean isUnfinished(Path file) {
-        return file.getFileName().toString().matches("temp-.*|.*\\.tmp");
+    /** An unfinished file, or the zeros that keep room on the disk. */
+    private static boolean isNeverRead(Path file) {
+        return file.getFileName().toString().matches("temp-.*|.*\\.tmp|reserve");
     }
 
     /** Starts a node while the file names the next version. Returns the kind of the file. */

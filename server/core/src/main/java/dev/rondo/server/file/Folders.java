@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 
 /** Folders on disk. */
 public final class Folders {
+    /** A full disk, a quota, or the limit of {@code ulimit -f}. An operator can lift each while the node runs. */
     private static final Pattern NO_ROOM = Pattern.compile("No space left|[Qq]uota exceeded|File too large");
+
     private static final long NO_ROOM_BYTES = 1 << 20;
 
     /** A file system that tells no size counts as very large. */

@@ -425,9 +425,9 @@ public final class Replication implements SlotHistory, AutoCloseable {
         sync.fullSyncs.throttle.limit(bytesPerSecond);
     }
 
-    /** The nodes that have confirmed a complete replica of a slot that this node serves. Takes no locks. */
-    public List<NodeId> completeReplicas(int slot) {
-        return inSyncReplicas.completePeers(slot);
+    /** The nodes with a complete and recent replica of a slot that this node serves. Takes no locks. */
+    public List<NodeId> replicasInSync(int slot) {
+        return inSyncReplicas.peersInSync(slot);
     }
 
     /** Whether this node serves a slot with fewer in-sync replicas than the slot table plans. Takes no locks. */
@@ -435,7 +435,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         SlotTable now = table.get();
         return keyspace.slots().stream()
                 .anyMatch(slot -> slot.isPrimary()
-                        && 1 + inSyncReplicas.complete(slot.index())
+                        && 1 + inSyncReplicas.countInSync(slot.index())
                                 < now.target(slot.index()).size());
     }
 

@@ -197,7 +197,7 @@ final class Leadership {
     /** See {@link RaftGroup#sendingTo}. */
     void sendingTo(long node) {
         followers.forEach((member, progress) -> {
-            if (member.node() == node) {
+            if (member.node() == node && !progress.isPaused()) {
                 progress.arriving();
             }
         });
@@ -228,9 +228,8 @@ final class Leadership {
             long newestShared = log.newestShared(rejected.hint()).index();
             progress.rejected(rejected.previousIndex(), newestShared);
         } else if (answer instanceof Message.HeartbeatAnswer heartbeat) {
-            progress.answered(
-                    rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round, heartbeat.isOnProbation());
-            if (heartbeat.isBusy() && rules.contains(Rule.WAIT_FOR_BUSY_FOLLOWERS)) {
+            progress.answered(rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round, heartbeat);
+            if (heartbeat.intake() == Intake.BUSY && rules.contains(Rule.WAIT_FOR_BUSY_FOLLOWERS)) {
                 progress.arriving();
             }
         }

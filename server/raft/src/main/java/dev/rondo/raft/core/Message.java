@@ -109,10 +109,9 @@ public sealed interface Message {
     /**
      * Answers a heartbeat, without waiting for entries to be written.
      *
-     * @param isBusy whether entries have arrived that the sender can't acknowledge yet
      * @param isOnProbation see {@link Probation}
      */
-    record HeartbeatAnswer(MemberId from, MemberId to, long term, long round, boolean isBusy, boolean isOnProbation)
+    record HeartbeatAnswer(MemberId from, MemberId to, long term, long round, Intake intake, boolean isOnProbation)
             implements Message {}
 
     /** Tests whether a large message arrives. Its term only names the {@link Probation}, and changes no member. */

@@ -21,10 +21,11 @@ final class Progress {
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
     private long inFlightBytes;
 
-    private int stalledTicks;
+    private int unacknowledgedTicks;
     private int silentTicks;
     private long round;
     private boolean isOnProbation;
+    private boolean isPaused;
 
     /** For how long entries were on the way without a sign that any arrive. Sending them again does not reset it. */
     private int lostTicks;
@@ -41,6 +42,8 @@ final class Progress {
     Progress(long nextIndex, RaftOptions options) {
         this.nextIndex = nextIndex;
         this.options = options;
+        this.markIndex = nextIndex;
+        this.lagTicks = options.maxLagTicks() - options.stalledTicks(); // unknown, so it must be shown soon
     }
 
     /** The end of what the follower has on disk and shares with the leader, as far as known. */
@@ -91,6 +94,10 @@ final class Progress {
         return isOnProbation;
     }
 
+    boolean isPaused() {
+        return isPaused;
+    }
+
     /** The newest round of confirmations that the follower has answered. */
     long round() {
         return round;
@@ -130,8 +137,9 @@ final class Progress {
         lostTicks = 0;
     }
 
-    void answered(long answeredRound, boolean onProbation) {
-        isOnProbation = onProbation;
+    void answered(long answeredRound, Message.HeartbeatAnswer answer) {
+        isOnProbation = answer.isOnProbation();
+        isPaused = answer.intake() == Intake.PAUSED;
         round = Math.max(round, answeredRound);
     }
 
@@ -151,7 +159,7 @@ final class Progress {
         if (index > matchIndex) {
             matchIndex = index;
             arriving();
-            stalledTicks = 0;
+            unacknowledgedTicks = 0;
         }
         if (isProbing) {
             isProbing = false;
@@ -178,7 +186,7 @@ final class Progress {
             }
             isProbing = true;
             forgetInFlight();
-            stalledTicks = 0;
+            unacknowledgedTicks = 0;
             nextIndex = Math.max(matchIndex, Math.min(newestShared, previousIndex - 1)) + 1;
         }
     }
@@ -193,11 +201,11 @@ final class Progress {
         } else if (matchIndex >= lastIndex) {
             lostTicks = 0;
         }
-        stalledTicks = inFlight.isEmpty() ? 0 : stalledTicks + 1;
-        if (inFlight.isEmpty() || stalledTicks < inFlight.element().maxTicks) {
+        unacknowledgedTicks = inFlight.isEmpty() ? 0 : unacknowledgedTicks + 1;
+        if (inFlight.isEmpty() || unacknowledgedTicks < inFlight.element().maxTicks) {
             return;
         }
-        stalledTicks = 0;
+        unacknowledgedTicks = 0;
         forgetInFlight();
         if (!isProbing) {
             isProbing = true;

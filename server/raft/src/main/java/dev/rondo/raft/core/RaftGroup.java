@@ -44,7 +44,7 @@ public final class RaftGroup {
     /** The end of the entries that are on disk. Only a hint for the leader; nothing is acknowledged by it. */
     private long storedIndex;
     /** Whether the caller keeps entries from this member. */
-    private boolean isPostponing;
+    private Intake intake = Intake.READY;
     /** What the last heartbeat has said. */
     private boolean isLeaderBlocked;
     /** The highest commit index that a leader has sent with entries. The log may not reach it yet. */
@@ -389,9 +389,9 @@ public final class RaftGroup {
         }
     }
 
-    /** Sets whether entries have arrived that the caller has no room for. The leader then does not blame its links. */
-    public void postponing(boolean yes) {
-        isPostponing = yes;
+    /** Sets what the caller does with entries before it passes them to this member. The leader learns it. */
+    public void intake(Intake now) {
+        intake = now;
     }
 
     /** An output is on disk, and all earlier ones too. */
@@ -632,7 +632,7 @@ public final class RaftGroup {
             throw new IllegalStateException(fromLeader.from() + " and " + self + " both lead in term " + term());
         }
         if (leader == null && probation != null) { // a new leader must know it before the first acknowledgement
-            outbox.sendWhenStored(new Message.HeartbeatAnswer(self, fromLeader.from(), term(), 0, false, true));
+            outbox.sendWhenStored(new Message.HeartbeatAnswer(self, fromLeader.from(), term(), 0, intake, true));
         }
         follow(fromLeader.from());
         quietTicks = 0;
@@ -667,9 +667,9 @@ public final class RaftGroup {
     private void answer(Message.Heartbeat heartbeat) {
         log.commit(heartbeat.commitIndex());
         isLeaderBlocked = heartbeat.isBlocked();
-        boolean isBusy = isPostponing || storedIndex < log.lastIndex();
+        Intake now = intake == Intake.READY && storedIndex < log.lastIndex() ? Intake.BUSY : intake;
         Message answer =
-                new Message.HeartbeatAnswer(self, heartbeat.from(), term(), heartbeat.round(), isBusy, isOnProbation());
+                new Message.HeartbeatAnswer(self, heartbeat.from(), term(), heartbeat.round(), now, isOnProbation());
         if (storedTerm == term()) {
             outbox.sendNow(answer); // it promises only the term, so reads need not wait for the disk
         } else {

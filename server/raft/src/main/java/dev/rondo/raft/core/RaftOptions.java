@@ -47,7 +47,7 @@ public record RaftOptions(
     }
 
     /** See {@link Flow#BLOCKED}. The network needs a part of this time to replace a silent connection. */
-    int blockedTicks() {
+    public int blockedTicks() {
         return 8 * electionTicks;
     }
 
@@ -56,7 +56,7 @@ public record RaftOptions(
         return 8 * electionTicks;
     }
 
-    /** A follower that is in sync has all older entries. */
+    /** A follower is in sync if it has all that the leader had so many ticks ago. */
     int maxLagTicks() {
         return 10 * electionTicks;
     }

@@ -4,6 +4,7 @@ import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.Flow;
 import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.Intake;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.core.Output;
@@ -79,6 +80,9 @@ final class GroupDriver {
     /** What the log last said about this member's links. */
     private boolean wasBlocked;
 
+    /** For how long this member has heard a leader, and has not passed its probation. */
+    private int probationTicks;
+
     private boolean isEnded;
     /** Whether the node will call {@link #step} soon. Changed only by the node. */
     boolean isTouched;
@@ -121,7 +125,12 @@ final class GroupDriver {
     }
 
     private boolean isFull() {
-        return node.isPaused(number) || applier.isBehindBy(node.options().maxUnappliedBytes());
+        return isPaused() || applier.isBehindBy(node.options().maxUnappliedBytes());
+    }
+
+    /** A former leader first learns the fate of its last entries. Until then, none of its checkpoints can count. */
+    private boolean isPaused() {
+        return node.isPaused(number) && !applier.hasTail();
     }
 
     /**
@@ -135,7 +144,7 @@ final class GroupDriver {
         }
         boolean mayApply = applier.tick();
         boolean wasRecovering = group.isRecovering();
-        group.postponing(postponed != null);
+        group.intake(isPaused() ? Intake.PAUSED : postponed == null ? Intake.READY : Intake.BUSY);
         boolean hasWork = group.tick();
         logLinks();
         if (wasRecovering && !group.isRecovering()) {
@@ -151,16 +160,20 @@ final class GroupDriver {
         return hasWork || mayApply;
     }
 
+    /** A small entry that is lost holds up the heartbeats behind it. Then only the probation shows the cause. */
     private void logLinks() {
-        boolean isBlocked = group.role() == RaftGroup.Role.LEADER && group.flow() == Flow.BLOCKED
-                || wasBlocked && group.isOnProbation();
+        boolean isLeader = group.role() == RaftGroup.Role.LEADER;
+        probationTicks = group.isOnProbation() && group.leader() != null ? probationTicks + 1 : 0;
+        boolean isBlocked = isLeader && group.flow() == Flow.BLOCKED
+                || group.isOnProbation()
+                        && (wasBlocked || probationTicks > node.options().raft().blockedTicks());
         if (isBlocked && !wasBlocked) {
             node.countBlockedLeadership();
             log.warn(
                     "Group {}: this node's heartbeats reach a majority, but its entries don't. {}."
                             + " Check the MTU, firewalls and proxies between the nodes",
                     number,
-                    group.isSteppingDown() ? "It gives way" : "No other node can take over");
+                    group.isSteppingDown() || !isLeader ? "It gives way" : "No other node can take over");
         } else if (wasBlocked && !isBlocked) {
             log.info("Group {}: this node's large messages reach a majority again", number);
         }

@@ -2,6 +2,7 @@ package dev.rondo.raft.wal;
 
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.Intake;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.core.Message.Ballot;
@@ -150,7 +151,7 @@ public final class PacketCodec {
             RaftCodec.writeBoolean(out, heartbeat.isBlocked());
         } else if (message instanceof Message.HeartbeatAnswer answer) {
             out.writeVarint(answer.round());
-            RaftCodec.writeBoolean(out, answer.isBusy());
+            out.writeByte(answer.intake().ordinal());
             RaftCodec.writeBoolean(out, answer.isOnProbation());
         } else if (message instanceof Message.Probe probe) {
             out.writeVarint(probe.paddingBytes());
@@ -195,8 +196,7 @@ public final class PacketCodec {
             case HEARTBEAT ->
                 new Message.Heartbeat(from, to, term, in.readVarint(), in.readVarint(), RaftCodec.readBoolean(in));
             case HEARTBEAT_ANSWER ->
-                new Message.HeartbeatAnswer(
-                        from, to, term, in.readVarint(), RaftCodec.readBoolean(in), RaftCodec.readBoolean(in));
+                new Message.HeartbeatAnswer(from, to, term, in.readVarint(), readIntake(in), RaftCodec.readBoolean(in));
             case PROBE -> new Message.Probe(from, to, term, in.readBytes(in.readCount(1)).length);
             case PROBE_ANSWER -> new Message.ProbeAnswer(from, to, term);
             case VOTE_REQUEST -> new Message.VoteRequest(from, to, term, readBallot(in), RaftCodec.readPosition(in));
@@ -236,5 +236,13 @@ public final class PacketCodec {
             throw new IOException("a Raft message has the unknown ballot " + number);
         }
         return BALLOTS[number];
+    }
+
+    private static Intake readIntake(ByteReader in) throws IOException {
+        int number = in.readByte();
+        if (number >= Intake.values().length) {
+            throw new IOException("unknown intake " + number);
+        }
+        return Intake.values()[number];
     }
 }

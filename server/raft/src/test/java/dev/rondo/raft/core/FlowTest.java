@@ -97,10 +97,35 @@ class FlowTest {
     void aFollowerWithoutRoomCostsNoElection() {
         Schedule group = ledBy3(Schedule.intact());
         group.lose(Schedule.entriesTo(1, 2));
-        group.group(1).postponing(true);
+        group.group(1).intake(Intake.BUSY);
         group.propose(3);
         group.live(LONG_TICKS);
         group.assertLeads(3, 1);
+    }
+
+    @Test
+    void aPausedFollowerDoesNotHideThatTheOtherGetsNothing() {
+        Schedule group = ledBy3(Schedule.intact());
+        group.lose(Schedule.entriesTo(1).or(IS_LARGE_FROM_3));
+        group.group(1).intake(Intake.PAUSED);
+        group.member(3).propose(LARGE);
+        for (int i = 0; i < FAILOVER_TICKS; i++) {
+            group.group(3).sendingTo(1);
+            group.live(1);
+        }
+        assertFalse(group.member(3).isLeader());
+    }
+
+    @Test
+    void aNewLeaderSoonKnowsThatAFollowerIsBehind() {
+        Schedule group = Schedule.intact();
+        group.lose(Schedule.entriesTo(1));
+        ledBy3(group).live(OPTIONS.stalledTicks());
+        assertEquals(
+                List.of(false, true),
+                group.group(3).followers().stream()
+                        .map(FollowerStatus::isInSync)
+                        .toList());
     }
 
     @Test

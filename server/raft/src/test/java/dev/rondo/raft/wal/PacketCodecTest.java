@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.management.ThreadMXBean;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.GroupMessage;
+import dev.rondo.raft.core.Intake;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Message;
@@ -54,7 +55,7 @@ class PacketCodecTest {
             new Message.Recovered(A, B, 3, MAX),
             new Message.AppendRejected(B, A, 3, 300, new Position(-1, -1)),
             new Message.Heartbeat(A, B, 3, 128, 5, true),
-            new Message.HeartbeatAnswer(B, A, 3, 5, true, false),
+            new Message.HeartbeatAnswer(B, A, 3, 5, Intake.PAUSED, false),
             new Message.Probe(A, B, 3, 4),
             new Message.ProbeAnswer(B, A, 3),
             new Message.InstallSnapshot(A, B, 3, new Snapshot(99, 2, MEMBERS)),

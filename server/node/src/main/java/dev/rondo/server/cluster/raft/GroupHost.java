@@ -40,8 +40,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the Raft groups of this node, changes their members and spreads their leaders. {@link #tick} and {@link
- * #heartbeat} are for one thread at a time, all other methods for any.
+ * Runs the Raft groups of this node, changes their members and spreads their leaders. {@link #tick}, {@link
+ * #measureDisk} and {@link #heartbeat} are for one thread at a time, all other methods for any.
  */
 final class GroupHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GroupHost.class);
@@ -61,7 +61,7 @@ final class GroupHost implements AutoCloseable {
      * The members of a group at the last look of its leader.
      *
      * @param needed the members that must not leave
-     * @param caughtUp those that answer, and have almost all entries
+     * @param caughtUp those that could lead at once; see {@link RaftGroup#hasCaughtUp}
      * @param lagging the number of voters that are not in sync
      */
     private record Roster(

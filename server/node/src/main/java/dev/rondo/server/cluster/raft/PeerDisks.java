@@ -21,8 +21,8 @@ import java.util.function.Supplier;
  * <ul>
  *   <li>If a majority has room, the group goes on. A full follower takes no entries, so that its next checkpoint fits.
  *       A full leader refuses writes until it has handed over.
- *   <li>Otherwise the leader refuses writes. All followers take the few entries that still come, because elections
- *       and confirmed reads need them.
+ *   <li>Otherwise the leader refuses writes. All followers take entries as far as they can, because elections and
+ *       confirmed reads need them.
  * </ul>
  */
 final class PeerDisks {

@@ -85,7 +85,7 @@ public final class ClusterMetrics {
         Replication replication = cluster.replication();
         metrics.gauges(
                         "rondo_replication_lag_seconds",
-                        "Time since another node has confirmed changes, while it has some to confirm",
+                        "Age of the oldest change that a replica has not applied",
                         values -> others(values, each -> replication.lagSeconds(each.id())))
                 .gauges(
                         "rondo_replication_backlog_bytes",

@@ -137,7 +137,7 @@ public final class PlannerAuthority implements SlotAuthority {
             if (replication.states().of(slot).slot().isServed()) {
                 slots.computeIfAbsent(
                                 new Holders(
-                                        replication.completeReplicas(slot),
+                                        replication.replicasInSync(slot),
                                         now.target(slot).size()),
                                 holders -> new BitSet())
                         .set(slot);

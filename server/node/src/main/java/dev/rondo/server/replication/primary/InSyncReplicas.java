@@ -83,7 +83,7 @@ public final class InSyncReplicas {
             return !isSyncing && !ended && hasReached(startedAt);
         }
 
-        /** Whether the replica is complete and recent. One that lags is still better than none in a failover. */
+        /** Whether the replica is complete and recent. Any thread. */
         boolean isInSync() {
             return isComplete() && !stream.isLagging();
         }
@@ -158,7 +158,7 @@ public final class InSyncReplicas {
     }
 
     /** The number of peers that have confirmed a complete replica of the slot, and keep up. Any thread. */
-    public int complete(int slot) {
+    public int countInSync(int slot) {
         int count = 0;
         for (SlotSubscription subscription : of(slot)) {
             count += subscription.isInSync() ? 1 : 0;
@@ -172,8 +172,8 @@ public final class InSyncReplicas {
         return now.owners(slot).size() == 1 && now.members().size() > 1;
     }
 
-    /** The peers that {@link #complete} counts. Any thread. */
-    public List<NodeId> completePeers(int slot) {
+    /** The peers that {@link #countInSync} counts. Any thread. */
+    public List<NodeId> peersInSync(int slot) {
         List<NodeId> peers = new ArrayList<>();
         for (SlotSubscription subscription : of(slot)) {
             if (subscription.isInSync()) {

@@ -39,7 +39,7 @@ public final class MinReplicas implements IntSupplier {
         int least = Integer.MAX_VALUE;
         for (int i = 0; i < KeySlot.SLOTS && least > 0; i++) {
             if (keyspace.slot(i).isPrimary()) {
-                least = Math.min(least, inSyncReplicas.complete(i));
+                least = Math.min(least, inSyncReplicas.countInSync(i));
             }
         }
         return least == Integer.MAX_VALUE ? 0 : least;

@@ -56,6 +56,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +73,8 @@ import org.jspecify.annotations.Nullable;
 final class MemoryGroup {
     private static final long NOW_MS = 1_700_000_000_000L;
     private static final int MAX_TICKS = 2000;
-    private static final CommandTable TABLE =
-            new CommandTable(Stream.concat(Commands.ofData(() -> 64 << 20).stream(), Stream.of(unreplayable()))
+    private static final CommandTable TABLE = new CommandTable(
+            Stream.concat(Commands.ofData(() -> 64 << 20).stream(), Stream.of(unreplayable(), malformed()))
                     .toList());
 
     final List<Node> nodes = new ArrayList<>();
@@ -107,6 +108,14 @@ final class MemoryGroup {
                 });
     }
 
+    /** Has its arguments as its effect, and changes nothing. */
+    private static CommandSpec malformed() {
+        return CommandSpec.command("malformed", -3)
+                .flags(Flag.WRITE)
+                .keys(2, 2, 1, "RW", "update")
+                .runs(call -> call.propagate(Arrays.copyOfRange(call.arguments(), 1, call.count())));
+    }
+
     void tick() {
         pass(NodeOptions.DEFAULT.tick());
     }
@@ -115,6 +124,7 @@ final class MemoryGroup {
         nowNs += time.toNanos();
         for (Node node : nodes) {
             node.data.tick(node.raft, group -> false);
+            node.data.paused(node.hasFullDisk ? 1 : 0);
             node.transfers.tick();
             node.sendHeartbeat();
         }
@@ -167,6 +177,8 @@ final class MemoryGroup {
         long commandTimeMs = NOW_MS;
         boolean isCutOff;
         boolean losesLargeMessages;
+        /** Whether it takes no entries, because a majority goes on without it. */
+        boolean hasFullDisk;
         /** Whether commands come from a client of the replica port. */
         boolean readsLocally;
         /** Lets the log seem long, until the next checkpoint. */
@@ -217,6 +229,11 @@ final class MemoryGroup {
                     options,
                     new Environment(this, Runnable::run, network, () -> nowNs, new SplittableRandom(number)),
                     data.stateMachine());
+            raft.pauseFollowing(group -> hasFullDisk);
+        }
+
+        long blockedLeaderships() {
+            return raft.blockedLeaderships();
         }
 
         private List<GroupMessage> passing(List<GroupMessage> messages) {

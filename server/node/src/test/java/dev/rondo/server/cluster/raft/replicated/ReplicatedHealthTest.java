@@ -73,6 +73,37 @@ class ReplicatedHealthTest {
     }
 
     @Test
+    void anEntryThatHoldsUpTheHeartbeatsCountsAsABlockedLeadership() throws IOException {
+        Node old = start("async");
+        old.isCutOff = true;
+        old.run(0, LARGE_WRITE);
+        group.primary();
+        old.isCutOff = false;
+        old.losesLargeMessages = true;
+        group.until(() -> old.blockedLeaderships() == 1);
+    }
+
+    @Test
+    void aFormerPrimaryWithAFullDiskRollsBackAndMakesRoom() throws IOException {
+        Node old = start("async");
+        old.isCutOff = true;
+        old.run(0, "SET lost x");
+        group.primary().run(0, "SET key new");
+        old.hasFullDisk = true;
+        old.wantsCheckpoint = true;
+        old.isCutOff = false;
+        group.until(() -> !old.wantsCheckpoint);
+        assertFalse(old.contents().containsKey("0:lost"));
+
+        group.until(group.primary().run(0, LARGE_WRITE)::mayLeave);
+        group.until(() ->
+                group.primary().data.commitMode().replicas(old.databases.get(0).slot(0)) == 1);
+        assertFalse(old.contents().containsKey("0:large"));
+        old.hasFullDisk = false;
+        group.heal();
+    }
+
+    @Test
     void inModeRaftALocalReadNeverShowsAWriteThatIsRolledBack() throws Exception {
         Node old = start("raft");
         old.readsLocally = true;

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,24 +51,31 @@ class HugeEffectsTest {
         }
     }
 
-    /** Claims 2,000 entries, and lets 140 fields with names of 1 MB expire together. Returns the pending entries. */
+    /**
+     * Claims 2,000 entries, counts a million elements, and lets 140 fields with names of 1 MB expire together. Returns
+     * the pending entries.
+     */
     private static Object claimAndExpire(WireClient client, int nameBytes) {
         addPendingEntries(client);
         Object claimed = claimAll(client, nameBytes);
         assertInstanceOf(List.class, claimed, claimed::toString);
+        Stream<String> elements = IntStream.range(0, 1_000_000).mapToObj(Integer::toString);
+        client.send(Stream.concat(Stream.of("PFADD", "{s}p"), elements).toArray(String[]::new));
+        assertEquals(1L, client.readPatiently());
         String deadline = Long.toString(System.currentTimeMillis() + 20_000);
         IntStream.range(0, 140)
                 .forEach(i -> assertEquals(
                         1L,
                         client.call("HSETEX", "{s}h", "PXAT", deadline, "FIELDS", "1", i + "x".repeat(1 << 20), "v")));
-        await().atMost(PATIENCE).until(() -> client.call("DBSIZE").equals(1L));
+        await().atMost(PATIENCE).until(() -> client.call("DBSIZE").equals(2L));
         return client.call("XPENDING", "s", "g");
     }
 
     private static void assertHas(Object pending, RondoServer server) {
         try (WireClient client = WireClient.to(server.port())) {
             assertEquals(pending, client.call("XPENDING", "s", "g"));
-            assertEquals(1L, client.call("DBSIZE"));
+            assertEquals(1e6, (Long) client.call("PFCOUNT", "{s}p"), 3e4);
+            assertEquals(2L, client.call("DBSIZE"));
         }
     }
 }

@@ -153,7 +153,7 @@ public final class Call extends Invocation {
 
     /**
      * Starts a transaction of the server that REPLICAOF has named. It has effects and events like that of a client. But
-     * as in a replay, nothing expires, and no limit refuses it.
+     * as in a replay, nothing expires. Only the limits for large effects can refuse it.
      */
     public void beginFromSource(Slot first, ReplyWriter discarded, long atMs) {
         begin(null, databases().get(first.database()), discarded, atMs, false);
@@ -781,12 +781,20 @@ public final class Call extends Invocation {
             }
             return false;
         }
-        long at = stamp(home);
-        home.remove(entry, at);
+        remove(home, stored, entry);
+        return true;
+    }
+
+    /** Removes an entry that this command has found, without an event. No part of its value expires by that. */
+    public void remove(Entry entry) {
+        remove(slotOf(entry), entry.key(), entry);
+    }
+
+    private void remove(Slot home, byte[] stored, Entry entry) {
+        home.remove(entry, stamp(home));
         home.listeners().touched(stored, callerOrNull());
         dirty = true;
         reclaimLater(home);
-        return true;
     }
 
     /** Must be called after the value of an entry was changed in place. */

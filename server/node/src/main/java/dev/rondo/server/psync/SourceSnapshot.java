@@ -41,10 +41,10 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
         this.link = link;
     }
 
-    /** Reads the file twice, so that a file that can't be loaded leaves the old keys alone. */
+    /** Reads the file twice, so that a file that can't be loaded leaves the old keys alone. But see {@link #survey}. */
     void load(Path file, SourceLibraries libraries) throws IOException {
         long heapBytes = databases.memory().heapBytes(); // before the survey lowers it for a moment
-        SnapshotSurvey survey = survey(file);
+        SnapshotSurvey survey = survey(file, heapBytes);
         applier.checkDatabase(survey.lastDatabase);
         applier.checkSize(survey.longestKeyBytes);
         if (survey.memoryBytes > heapBytes) {
@@ -61,19 +61,25 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
         applier.apply(List.of(), applier.source().at(link.position()));
     }
 
-    /** Only an earlier copy of a source makes room for the check. Otherwise a large key would end each resync. */
-    private SnapshotSurvey survey(Path file) throws IOException {
+    /**
+     * The check needs room for the largest key. Only an earlier copy of a source is deleted for that, because a large
+     * key would otherwise end each resync. Even that copy stays if the file alone is larger than the heap.
+     */
+    private SnapshotSurvey survey(Path file, long heapBytes) throws IOException {
         SnapshotSurvey survey = new SnapshotSurvey(databases.memory());
         try {
             read(file, survey::watch, survey);
             return survey;
         } catch (SnapshotSurvey.NoRoomException e) {
-            if (!survey.isBesideKeys() || applier.source().position().equals(StreamPosition.NONE)) {
+            boolean isCopy = !applier.source().position().equals(StreamPosition.NONE);
+            if (!survey.isBesideKeys() || !isCopy || Files.size(file) > heapBytes) {
                 throw new UnfollowableException("a key of the source does not fit into the heap"
                         + (survey.isBesideKeys() ? " beside the keys of this server; empty this server first" : ""));
             }
+            applier.checkDatabase(survey.lastDatabase);
+            applier.checkDisk(survey.memoryBytes);
             applier.apply(FLUSH, applier.source().loading());
-            return survey(file);
+            return survey(file, heapBytes);
         }
     }
 

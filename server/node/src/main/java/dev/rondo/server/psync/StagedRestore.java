@@ -181,7 +181,7 @@ public final class StagedRestore {
                 Ascii.bytes(replaces ? "REPLACE" : "NX"));
     }
 
-    /** The last request, also after a failure. */
+    /** The last request. Without it, the scratch keys expire. */
     public SourceCommand cleanUp() {
         return SourceCommand.of(database, "DEL", staging, partial);
     }

@@ -121,7 +121,7 @@ public final class Restore {
     }
 
     /** Asks all nodes. They answer one after the other, so a slot that moves can seem to have no node. */
-    static List<LinkedNode> survey(ClusterLinks links) throws IOException {
+    private static List<LinkedNode> survey(ClusterLinks links) throws IOException {
         for (int attempt = 1; ; attempt++) {
             List<LinkedNode> nodes = links.connect(absent -> {});
             links.close();

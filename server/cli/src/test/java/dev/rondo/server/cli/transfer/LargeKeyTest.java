@@ -211,6 +211,28 @@ class LargeKeyTest {
     }
 
     @Test
+    void allTypesAreRestoredFromABackupAndTheirPiecesReplay() throws Exception {
+        String[] withAof = {DEBUG, SMALL_REQUESTS, "dir " + folder, "appendonly yes", "auto-aof-rewrite-percentage 0"};
+        String backups = folder.resolve("backups").toString();
+        List<String> content;
+        try (RondoServer source = single(DEBUG, "rdbcompression no");
+                RondoServer target = single(withAof)) {
+            fillWithAllTypes(source.port());
+            content = contentOf(source.port());
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            PrintStream out = new PrintStream(bytes);
+            String[] backup = {backups, "--from", "127.0.0.1:" + source.port()};
+            String[] restore = {backups, "--to", "127.0.0.1:" + target.port()};
+            BackupCommand.run(new CommandLine(BackupCommand.spec()).parseArgs(backup), out, out);
+            assertEquals(0, Restore.run(new CommandLine(Restore.spec()).parseArgs(restore), out, out), bytes::toString);
+        }
+        try (RondoServer target = single(withAof)) {
+            await(target.port(), "EXISTS string", "1");
+            assertEquals(content, contentOf(target.port()));
+        }
+    }
+
+    @Test
     void aReplicatedServerFollowsASourceWithAKeyAboveItsLimitForAWrite() throws Exception {
         try (RondoServer source = single();
                 LocalCluster group = LocalCluster.start(1, "cluster-enabled no")) {
@@ -325,14 +347,17 @@ class LargeKeyTest {
         }
     }
 
-    @Test
-    void fieldsMayExpireWhileTheirHashIsBuilt() throws Exception {
-        HashValue hash = hash();
-        VALUE.forEach((field, value) -> hash.expireAt(field, 1));
-        hash.persist(Ascii.decimal(7));
-        try (RondoServer server = single()) {
+    @ParameterizedTest
+    @CsvSource({"true, [0]", "false, []"})
+    void fieldsMayExpireWhileTheirHashIsBuilt(boolean isOneLeft, String fields) {
+        HashValue hash = new HashValue();
+        for (int i = 0; i < 50; i++) {
+            hash.put(Ascii.decimal(i), new byte[100_000], Limits.DEFAULT);
+            hash.expireAt(Ascii.decimal(i), i == 0 && isOneLeft ? LATE_MS : 1);
+        }
+        try (PlainNode server = PlainNode.shadowed()) {
             send(server.port(), requests(hash));
-            assertEquals("[7]", ask(server.port(), "HKEYS large"));
+            assertEquals(fields, ask(server.port(), "HKEYS large"));
         }
     }
 

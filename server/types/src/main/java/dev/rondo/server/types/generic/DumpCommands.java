@@ -11,6 +11,7 @@ import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.DataType;
+import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
@@ -104,6 +105,7 @@ final class DumpCommands {
             throw new CommandException("ERR Invalid TTL value, must be >= 0");
         }
         Object value = parse(call, payload);
+        requireRightTo(call, value);
         if (value instanceof Value collection) {
             collection.fit(call.limits());
         }
@@ -128,6 +130,13 @@ final class DumpCommands {
             call.propagate(RESTORE, key, Ascii.decimal(expireAtMs), payload, REPLACE, ABSTTL);
         }
         call.reply().ok();
+    }
+
+    /** A quarantined key raises an alert, and keeps Redis from loading any snapshot. So not every user may make one. */
+    static void requireRightTo(Call call, Object value) {
+        if (value instanceof QuarantinedValue && !call.mayReadAnyKey()) {
+            throw new CommandException("NOPERM Only a user with access to all keys can restore a quarantined key");
+        }
     }
 
     private static void mark(Call call, Entry entry, Options options) {

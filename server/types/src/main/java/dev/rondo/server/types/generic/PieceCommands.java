@@ -36,9 +36,15 @@ public final class PieceCommands {
     /** How long the pieces wait for the next request. */
     private static final long LIFETIME_MS = 120_000;
 
+    // The positions of arguments. The footer and all further ones follow the length.
     private static final int STAGING = 2;
     private static final int PARTIAL = 3;
-    private static final int FIRST_PIECE = 4;
+    private static final int INDEX_OF_STAGE = 3;
+    private static final int FIRST_PIECE_OF_STAGE = 4;
+    private static final int LENGTH_OF_BUILD = 4;
+    private static final int KEY_OF_RESTORE = 4;
+    private static final int LENGTH_OF_RESTORE = 5;
+
     private static final byte[] RPUSH = Ascii.bytes("RPUSH");
     private static final byte[] PEXPIREAT = Ascii.bytes("PEXPIREAT");
     private static final String LOST = "ERR Earlier pieces of the value are lost, by expiry, eviction or a failover";
@@ -50,7 +56,9 @@ public final class PieceCommands {
         return List.of(
                 restoring("stage", -5, STAGING).flags(Flag.DENYOOM).runs(PieceCommands::stage),
                 restoring("build", 7, PARTIAL).runs(PieceCommands::build),
-                restoring("restore", 9, PARTIAL).keys(4, 4, 1, "OW", "update").runs(PieceCommands::restore));
+                restoring("restore", 9, PARTIAL)
+                        .keys(KEY_OF_RESTORE, KEY_OF_RESTORE, 1, "OW", "update")
+                        .runs(PieceCommands::restore));
     }
 
     private static CommandSpec restoring(String name, int arity, int lastKey) {
@@ -63,8 +71,8 @@ public final class PieceCommands {
     /** RONDO STAGE staging index piece [piece ...]. The index 0 begins anew. */
     private static void stage(Call call) {
         byte[] staging = call.argument(STAGING);
-        long index = call.longArgument(3);
-        List<byte[]> pieces = Arrays.asList(call.arguments()).subList(FIRST_PIECE, call.count());
+        long index = call.longArgument(INDEX_OF_STAGE);
+        List<byte[]> pieces = Arrays.asList(call.arguments()).subList(FIRST_PIECE_OF_STAGE, call.count());
         if (index < 0 || pieces.stream().anyMatch(piece -> piece.length != DumpPayload.PIECE_BYTES)) {
             throw CommandException.syntax();
         }
@@ -112,13 +120,13 @@ public final class PieceCommands {
      * Millions at once would hold up the node for many seconds. For other encodings, only keeps the pieces alive.
      */
     private static void build(Call call) {
-        long offset = call.longArgument(6);
+        long offset = call.longArgument(LENGTH_OF_BUILD + 2);
         if (offset < 1 || Arrays.equals(call.argument(STAGING), call.argument(PARTIAL))) {
             throw CommandException.syntax();
         }
         long expireAtMs = call.agreedNowMs() + LIFETIME_MS;
         Entry staged = existing(call, STAGING);
-        List<Entry> changed = decode(call, staged, 4, payload -> {
+        List<Entry> changed = decode(call, staged, LENGTH_OF_BUILD, payload -> {
             if (payload.members() == null) {
                 return List.of(staged);
             }
@@ -172,16 +180,17 @@ public final class PieceCommands {
      * receipt, for a sender that has lost the reply.
      */
     private static void restore(Call call) {
-        byte[] key = call.argument(4);
-        byte[] footer = call.argument(6);
-        long expireAtMs = call.longArgument(7);
-        boolean replaces = Arguments.is(call.argument(8), "replace");
-        boolean hasThreeKeys = Arrays.stream(call.arguments(), STAGING, 5)
+        byte[] key = call.argument(KEY_OF_RESTORE);
+        byte[] footer = call.argument(LENGTH_OF_RESTORE + 1);
+        long expireAtMs = call.longArgument(LENGTH_OF_RESTORE + 2);
+        byte[] mode = call.argument(LENGTH_OF_RESTORE + 3);
+        boolean replaces = Arguments.is(mode, "replace");
+        boolean hasThreeKeys = Arrays.stream(call.arguments(), STAGING, KEY_OF_RESTORE + 1)
                         .map(Ascii::string)
                         .distinct()
                         .count()
                 == 3;
-        if (expireAtMs < 0 || !hasThreeKeys || !(replaces || Arguments.is(call.argument(8), "nx"))) {
+        if (expireAtMs < 0 || !hasThreeKeys || !(replaces || Arguments.is(mode, "nx"))) {
             throw CommandException.syntax();
         }
         Entry staged = existing(call, STAGING);
@@ -191,9 +200,8 @@ public final class PieceCommands {
             if (former != null && !replaces) {
                 throw new CommandException("BUSYKEY Target key name already exists.");
             }
-            Object value = decode(call, staged, 5, payload -> readRest(call, staged, payload));
+            Object value = decode(call, staged, LENGTH_OF_RESTORE, payload -> readRest(call, staged, payload));
             call.set(call.argument(STAGING), staged, footer, true);
-            call.remove(call.slotOf(call.argument(PARTIAL)), call.argument(PARTIAL));
             call.remove(home, key);
             if (!(value instanceof Value collection && collection.isEmpty())) { // all fields may have expired
                 Entry entry = call.put(home, key, value, expireAtMs == 0 ? Entry.NO_EXPIRY : expireAtMs);
@@ -210,13 +218,17 @@ public final class PieceCommands {
             long stagedBytes = Footprint.of(staged);
             value = payload.readValue();
             requireGrowth(call, Footprint.of(staged.name(), value) - stagedBytes);
+            DumpCommands.requireRightTo(call, value);
+            payload.finish();
         } else {
-            value = readMembers(call, staged, payload, Long.MAX_VALUE).value();
+            Entry partial = readMembers(call, staged, payload, Long.MAX_VALUE);
+            payload.finish();
+            value = partial.value();
+            call.remove(partial); // a new lookup would expire fields, and a replay would still have them
             if (value instanceof HashValue hash) {
-                hash.remove(call.argument(PARTIAL));
+                hash.remove(call.argument(PARTIAL)); // the field from readMembers
             }
         }
-        payload.finish();
         if (value instanceof Value collection) {
             collection.fit(call.limits());
         }

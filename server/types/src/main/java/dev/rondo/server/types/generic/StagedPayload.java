@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Decodes the payload in the list of a staging key. It drops the pieces that it has read, so the value is never in
  * memory twice. Between two steps, a first element of another size than a piece records the progress. Each node gets
  * the same list from the same step. An instance serves one command.
+ *
+ * <p>The sender may add pieces of zeros after the payload. This <em>padding</em> holds the memory that the value will
+ * take beyond its payload.
  */
 final class StagedPayload implements RdbReader.Source {
     /** Decoders announce up to this multiple of the memory that they take. */

@@ -3,7 +3,9 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.bootstrap.process.FreePorts;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,10 +19,9 @@ class KeyspaceInScriptsTest {
             return redis.call('DBSIZE')""";
 
     @ParameterizedTest
-    @ValueSource(strings = {"single", "async", "raft"})
+    @ValueSource(strings = {"single", "replicated", "async", "raft"})
     void noKeyAppearsUntilTheScriptEnds(String form) {
-        try (PlainNode node =
-                form.equals("single") ? new PlainNode() : new PlainNode(PlainNode.clusterOfOne("commit-mode", form))) {
+        try (PlainNode node = start(form)) {
             WireClient other = node.connect();
             other.call("CONFIG", "SET", "busy-reply-threshold", "20");
             other.call("SET", "a", "1");
@@ -29,6 +30,36 @@ class KeyspaceInScriptsTest {
             }
             assertEquals("OK", writeAfter(node, "'KEYS', '{a}*'", 2), "the pattern has the script's hash tag");
         }
+    }
+
+    @Test
+    void keysSeesExactlyOneKeyWhileItIsRenamed() {
+        try (PlainNode node = start("replicated")) {
+            WireClient renamer = node.connect();
+            WireClient script = node.connect();
+            renamer.call("SET", "a", "1");
+            for (int round = 0; round < 30; round++) {
+                for (int i = 0; i < 50; i++) {
+                    renamer.send("RENAME", i % 2 == 0 ? "a" : "b", i % 2 == 0 ? "b" : "a");
+                }
+                assertEquals(1L, script.call("EVAL", "return #redis.call('KEYS', '*')", "0"));
+                for (int i = 0; i < 50; i++) {
+                    assertEquals("OK", renamer.read());
+                }
+            }
+        }
+    }
+
+    private static PlainNode start(String form) {
+        return switch (form) {
+            case "single" -> new PlainNode();
+            case "replicated" -> {
+                int port = PlainNode.freePort();
+                String self = "127.0.0.1:" + (port + FreePorts.BUS_OFFSET);
+                yield new PlainNode("port", Integer.toString(port), "join", self, "commit-mode", "raft");
+            }
+            default -> new PlainNode(PlainNode.clusterOfOne("commit-mode", form));
+        };
     }
 
     /** Returns the reply to a write into an empty slot, while a script runs that has made this call. */

@@ -36,6 +36,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     /** Maximum time for which a script waits for a slot. */
     private static final long MAX_WAIT_MS = 5000;
 
+    /** So many times, a script waits for a transaction before it begins to occupy all slots. */
+    private static final int MAX_YIELDS = 100;
+
     private static final String NOT_HERE = "Script attempted to access a non local key in a cluster node";
     private static final String NOT_NAMED =
             "Script with keys in several slots attempted to access a key that its request does not name";
@@ -64,6 +67,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private @Nullable Slot home; // in a cluster, the first slot with keys that the script has touched
     private boolean isLocal = true; // the script has touched no other slot
     private boolean hasStrayed;
+    private int yields;
     private @Nullable Keyspace keptWhole; // the last one of which the script has occupied all slots
     private volatile @Nullable Slot awaited;
     private boolean inScript;
@@ -464,6 +468,11 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (keptWhole == keyspace) {
             return null;
         }
+        Slot reserved = yields < MAX_YIELDS ? reservedByTransaction(keyspace) : null;
+        if (reserved != null) {
+            yields++;
+            return reserved;
+        }
         for (Slot slot : keyspace.slots()) {
             if (!slot.isServed() || slot.slotReservation() == this) {
                 continue;
@@ -480,6 +489,17 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
             }
         }
         keptWhole = keyspace;
+        return null;
+    }
+
+    /** A transaction over several slots can wait for further ones, or for an election. No slot should wait with it. */
+    private static @Nullable Slot reservedByTransaction(Keyspace keyspace) {
+        for (Slot slot : keyspace.slots()) {
+            SlotReservation holder = slot.slotReservation();
+            if (holder != null && !(holder instanceof ScriptRun) && slot.isServed()) {
+                return slot;
+            }
+        }
         return null;
     }
 

@@ -106,8 +106,8 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
          * @param keptAll whether the run occupied all slots
          */
         public void ran(boolean keptToOneSlot, boolean wasShort, boolean keptAll) {
-            if (keepsAll != keptAll) {
-                keepsAll = keptAll;
+            if (keptAll && !keepsAll) {
+                keepsAll = true;
             }
             if (isLocal != keptToOneSlot) {
                 isLocal = keptToOneSlot;
@@ -127,7 +127,7 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
             return isShort && !keepsAll;
         }
 
-        /** Whether the last run occupied all slots. Two such runs at once would wait for each other. */
+        /** Whether any run has occupied all slots. Two such runs at once would wait for each other. */
         public boolean keepsAll() {
             return keepsAll;
         }

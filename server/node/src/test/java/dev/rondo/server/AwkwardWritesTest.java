@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.rondo.server.bootstrap.TestHooks;
+import dev.rondo.server.bootstrap.recovery.Recovery;
 import dev.rondo.server.keyspace.KeySlot;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,15 +24,20 @@ class AwkwardWritesTest {
     private final AtomicLong aheadMs = new AtomicLong();
     private final TestHooks hooks = TestHooks.NONE.withClock(() -> System.currentTimeMillis() + aheadMs.get());
 
-    @Test
-    void anAofReplaysThem(@TempDir Path folder) {
-        String[] directives = {"dir", folder.toString(), "appendonly", "yes", "enable-debug-command", "yes"};
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anAofReplaysThem(boolean isSharded, @TempDir Path folder) {
+        String[] plain = {
+            "dir", folder.toString(), "appendonly", "yes", "enable-debug-command", "yes", "cluster-databases", "2"
+        };
+        String[] directives = isSharded ? PlainNode.clusterOfOne(plain) : plain;
         List<Object> written;
         try (PlainNode node = PlainNode.with(hooks, directives)) {
             WireClient client = node.connect();
             write(client, node.connect());
-            checkGates(client);
             written = contents(client);
+            checkGates(client);
+            run(client, "CONFIG SET min-replicas-to-write 0");
         }
         try (PlainNode node = PlainNode.with(hooks, directives)) {
             assertEquals(written, contents(node.connect()));
@@ -65,6 +70,30 @@ class AwkwardWritesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"cluster-enabled no", "cluster-enabled yes"})
+    void recoverReplaysThem(String form, @TempDir Path folder) throws Exception {
+        List<Object> written;
+        try (RestartingNodes nodes = new RestartingNodes(
+                folder, form, "commit-mode raft", "cluster-databases 2", "enable-debug-command yes")) {
+            nodes.seedCount = 1;
+            nodes.start(0);
+            nodes.awaitWhole(0);
+            try (WireClient client = WireClient.to(nodes.node(0).port());
+                    WireClient user = WireClient.to(nodes.node(0).port())) {
+                write(client, user, () -> nodes.clockErrorMs = 3);
+                written = contents(client);
+            }
+        }
+        Recovery recovery = new Recovery(List.of(folder.resolve("node0")), System.currentTimeMillis());
+        recovery.writeFile(folder.resolve("new/dump.rdb"));
+        assertEquals(List.of(), recovery.report().damagedKeys());
+        try (RondoServer node = PlainNode.on(folder.resolve("new"));
+                WireClient client = WireClient.to(node.port())) {
+            assertEquals(written, contents(client));
+        }
+    }
+
     /** Raft groups change their leaders until both nodes have the same share. */
     private static RondoServer lastingPrimary(LocalCluster cluster) {
         eventually(() -> cluster.nodes().stream().allMatch(node -> node.group() != null || servesHalf(node)));
@@ -80,12 +109,16 @@ class AwkwardWritesTest {
     }
 
     private void write(WireClient client, WireClient user) {
+        write(client, user, () -> aheadMs.addAndGet(3));
+    }
+
+    private static void write(WireClient client, WireClient user, Runnable advanceClock) {
         run(client, "DEBUG SET-ACTIVE-EXPIRE 0");
         run(
                 client,
                 "HSETEX {t}h PX 1 FIELDS 300"
                         + IntStream.range(0, 300).mapToObj(i -> " f" + i + " v").collect(joining()));
-        aheadMs.addAndGet(3);
+        advanceClock.run();
         run(client, "RENAME {t}h {t}renamed");
 
         run(client, "XADD {t}s 1-1 f v; XSETID {t}s 1-1 ENTRIESADDED 9223372036854775807; XGROUP CREATE {t}s g $");

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What an effect costs that fails in an AOF or in a replication stream. */
+@UnexplainedRepairs.Expected
 class FailedEffectsTest {
     private static final TestHooks WITH_TAPES = TestHooks.NONE.withType(TapeType.TAPE);
 
@@ -58,8 +59,8 @@ class FailedEffectsTest {
             assertEquals("2", client.call("GET", "{t}other"));
             assertEquals(5L, client.call("TAPE.SUM", "{t}new"));
             assertEquals(2, GatewayCluster.figure(node, "aof_last_load_keys_lost"));
-            assertTrue(log.lines().toString().contains("The key {t}bad of database 0 is not loaded"));
-            assertTrue(log.lines().toString().contains("The key {t}other of database 1 is not loaded"));
+            assertTrue(log.lines().toString().contains("The key \"{t}bad\" of database 0 is not loaded"));
+            assertTrue(log.lines().toString().contains("The key \"{t}other\" of database 1 is not loaded"));
             run(client, "TAPE.ADD {t}bad 7");
         }
         try (PlainNode node = start(isSharded)) {

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +94,30 @@ class QuarantineTest {
         }
     }
 
+    @Test
+    @Tag("slow")
+    void aPrimaryThatStopsFirstRepairsItsSuccessor() {
+        try (RestartingNodes nodes = nodes("cluster-enabled no", "busy-reply-threshold 10")) {
+            nodes.start(0, 1, 2);
+            nodes.awaitWhole(0, 1, 2);
+            RondoServer primary = primaryOf(nodes);
+            int replica = nodes.node(0) == primary ? 1 : 0;
+            try (WireClient script = WireClient.to(primary.port());
+                    WireClient client = WireClient.to(primary.port());
+                    WireClient local = WireClient.to(nodes.node(replica).port())) {
+                client.call("SETRANGE", "large", Integer.toString(30 << 20), "x");
+                script.send("EVAL", "while true do end", "1", "busy"); // no repair begins before the stop
+                eventually(() -> client.call("GET", "busy") instanceof WireClient.Err);
+                assertEquals("OK", client.call("TAPE.MISNAME", "large"));
+                local.call("RONDO", "LOCAL");
+                eventually(() -> REFUSED.equals(local.call("STRLEN", "large")));
+                eventually(() -> client.call("INFO", "raft").toString().contains("raft_replicas_in_sync:0"));
+                primary.close();
+            }
+            assertEquals((30L << 20) + 1, nodes.ask(replica, "STRLEN", "large"));
+        }
+    }
+
     private static RondoServer primaryOf(RestartingNodes nodes) {
         return IntStream.range(0, 3)
                 .mapToObj(nodes::node)
@@ -131,7 +156,8 @@ class QuarantineTest {
             assertEquals(payload, client.call("DUMP", "q"));
 
             for (String line :
-                    "UNLINK q;SET q x EX 9;MSET a x q x;SORT list ALPHA STORE q;RENAME a q;FLUSHALL".split(";", -1)) {
+                    "UNLINK q;SET q x EX 9;MSET a xx b nx q x;SETEX q 9 nx;SORT list ALPHA STORE q;RENAME a q;FLUSHALL"
+                            .split(";", -1)) {
                 client.call("RESTORE", "q", "0", payload, "REPLACE");
                 assertEquals("quarantined", client.call("TYPE", "q"));
                 client.call(line.split(" "));
@@ -141,6 +167,7 @@ class QuarantineTest {
             client.call("RESTORE", "q", "0", payload);
             client.call("ACL", "SETUSER", "default", "resetkeys", "~q");
             assertEquals(REFUSED, client.call("DUMP", "q"));
+            GatewayCluster.expectError("NOPERM", client.call("RESTORE", "q", "0", payload, "REPLACE"));
         }
     }
 

@@ -8,17 +8,21 @@ import ch.qos.logback.core.AppenderBase;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/** Fails every test in which a replica needs a repair. Otherwise repairs would hide the bugs that cause them. */
+/** Fails every test in which a replay fails or differs. Otherwise repairs would hide the bugs that cause them. */
 public final class UnexplainedRepairs extends AppenderBase<ILoggingEvent>
         implements BeforeEachCallback, AfterEachCallback {
     /** Marks a test, or a class of tests, that damages keys on purpose. */
     @Retention(RetentionPolicy.RUNTIME)
     public @interface Expected {}
+
+    private static final Pattern FAILED_REPLAY =
+            Pattern.compile("needs a repair|of its primary fails here|of the append-only log fails");
 
     private final AtomicReference<String> first = new AtomicReference<>();
 
@@ -30,7 +34,7 @@ public final class UnexplainedRepairs extends AppenderBase<ILoggingEvent>
 
     @Override
     protected void append(ILoggingEvent event) {
-        if (String.valueOf(event.getMessage()).contains("needs a repair")) {
+        if (FAILED_REPLAY.matcher(String.valueOf(event.getMessage())).find()) {
             first.compareAndSet(null, event.getFormattedMessage());
         }
     }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * this process. For one thread at a time.
  */
 public final class ServerProcess implements AutoCloseable {
+    private static final Pattern FAILED_REPLAY =
+            Pattern.compile("needs a repair|of its primary fails here|of the append-only log fails");
+
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final int TAIL_LINES = 40;
@@ -297,7 +301,7 @@ public final class ServerProcess implements AutoCloseable {
             return Optional.empty();
         }
         try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
-            return lines.filter(line -> line.contains("needs a repair")).findFirst();
+            return lines.filter(FAILED_REPLAY.asPredicate()).findFirst();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

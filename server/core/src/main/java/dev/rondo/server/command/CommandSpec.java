@@ -565,7 +565,7 @@ public final class CommandSpec {
 
     /** The number of the other database that the command uses. It may be invalid. */
     public int otherDatabase(byte[][] arguments) {
-        return otherDatabase == null ? -1 : otherDatabase.applyAsInt(arguments);
+        return otherDatabase == null || !acceptsArity(arguments.length) ? -1 : otherDatabase.applyAsInt(arguments);
     }
 
     /**

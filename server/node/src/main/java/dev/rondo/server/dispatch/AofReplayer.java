@@ -73,7 +73,7 @@ public final class AofReplayer implements Storage.Replay {
         }
         Keyspace keyspace = databases.get(database);
         CommandSpec spec = commands.named(arguments);
-        if (spec != null && !spec.acceptsArity(arguments.length)) {
+        if (spec != null && !spec.acceptsArity(arguments.length) && !(logged.isOwn() && spec.hasKeys())) {
             throw new LoadException("an invalid " + Ascii.string(arguments[0]));
         }
         if (spec == null || spec.aofReplay() == null) {
@@ -137,7 +137,7 @@ public final class AofReplayer implements Storage.Replay {
             throw new LoadException("the command " + Ascii.string(arguments[0]) + ", which can't be replayed"
                     + (spec != null && spec.name().startsWith("eval") ? AS_EFFECTS : ""));
         }
-        if (logged.isOwn() && spec.hasOtherDatabase()) {
+        if (logged.isOwn()) {
             requireDatabase(spec.otherDatabase(arguments));
         }
         locks.clear();

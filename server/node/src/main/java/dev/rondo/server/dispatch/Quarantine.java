@@ -6,7 +6,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.command.KeyAccess;
+import dev.rondo.server.command.KeyUse;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.jvm.Guard;
@@ -42,8 +42,13 @@ public final class Quarantine {
 
     private static final Logger log = LoggerFactory.getLogger(Quarantine.class);
 
-    /** A {@link KeyAccess} in the databases of this node. */
-    private record KeyUse(Database database, byte[] name, boolean isWrite, boolean needsValue) {
+    /** Gets each value that {@link #isolate} stores. */
+    public interface Observer {
+        void isolated(int database, byte[] name, QuarantinedValue value);
+    }
+
+    /** A {@link KeyUse} in the databases of this node. */
+    private record LocalKey(Database database, byte[] name, boolean isWrite, boolean needsValue) {
         Slot slot() {
             return database.keyspace().slotOf(name);
         }
@@ -56,12 +61,14 @@ public final class Quarantine {
     private final Databases databases;
     private final QuarantineCount count;
     private final long maxKeptBytes;
+    private final Observer observer;
 
     public Quarantine(Databases databases) {
-        this(databases, MAX_KEPT_BYTES);
+        this(databases, MAX_KEPT_BYTES, (database, name, value) -> {});
     }
 
-    public Quarantine(Databases databases, long maxKeptBytes) {
+    public Quarantine(Databases databases, long maxKeptBytes, Observer observer) {
+        this.observer = observer;
         this.databases = databases;
         this.count = databases.memory().quarantined();
         this.maxKeptBytes = maxKeptBytes;
@@ -99,19 +106,20 @@ public final class Quarantine {
      */
     public List<byte[]> isolate(int database, CommandSpec spec, byte[][] effect, String reason, boolean isSkipped) {
         Set<Object> seen = new HashSet<>();
-        List<KeyUse> written = usesOf(database(database), spec, effect).stream()
+        List<LocalKey> written = usesOf(database(database), spec, effect).stream()
                 .filter(use -> use.isWrite && seen.add(List.of(use.database, new Key(use.name))))
                 .toList();
-        for (KeyUse use : written) {
+        for (LocalKey use : written) {
             Entry entry = use.entry();
             QuarantinedValue value = valueOf(entry);
             if (value == null || isSkipped) {
                 value = value == null ? new QuarantinedValue(reason, lastStateOf(entry)) : value;
                 value = isSkipped ? value.skipping(effect, QuarantinedValue.MAX_SKIPPED_BYTES / written.size()) : value;
                 KeyState.put(use.slot(), use.database.keyOf(use.name), value, Entry.NO_EXPIRY);
+                observer.isolated(use.database.number(), use.name, value);
             }
         }
-        return written.stream().map(KeyUse::name).toList();
+        return written.stream().map(LocalKey::name).toList();
     }
 
     private QuarantinedValue.LastState lastStateOf(@Nullable Entry entry) {
@@ -162,13 +170,13 @@ public final class Quarantine {
         return new Database(databases.get(number), number);
     }
 
-    private List<KeyUse> usesOf(Database selected, CommandSpec spec, byte[][] command) {
-        List<KeyUse> uses = new ArrayList<>();
-        for (KeyAccess key : KeyAccess.of(selected.number(), spec, command)) {
+    private List<LocalKey> usesOf(Database selected, CommandSpec spec, byte[][] command) {
+        List<LocalKey> uses = new ArrayList<>();
+        for (KeyUse key : KeyUse.of(selected.number(), spec, command)) {
             if (key.database() < databases.capacity()) {
                 boolean isHere = databases.isSharded() || key.database() == selected.number();
                 Keyspace keyspace = isHere ? selected.keyspace() : databases.get(key.database());
-                uses.add(new KeyUse(
+                uses.add(new LocalKey(
                         new Database(keyspace, key.database()), key.name(), key.isWrite(), key.needsValue()));
             }
         }

@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
@@ -69,7 +70,9 @@ final class RecoveredDatabases implements RecoveredKeys {
             if (checkpoint != null) {
                 FileFormat.RAFT_CHECKPOINT.checkVersion(checkpoint);
             }
-            ReplicatedState.recover(databases, commands, Salvage.quarantineOf(databases), checkpoint, copy.records());
+            Quarantine quarantine = salvage.quarantineOf(databases);
+            salvage.suspect(
+                    databases, ReplicatedState.recover(databases, commands, quarantine, checkpoint, copy.records()));
             salvage.release(databases);
             return true;
         } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {

@@ -70,7 +70,7 @@ final class RecoveredGroups implements RecoveredKeys {
 
     private void startEmpty() {
         databases = Databases.sharded(1, AllTypes.TYPES);
-        quarantine = Salvage.quarantineOf(databases);
+        quarantine = salvage.quarantineOf(databases);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
     }
 

@@ -6,12 +6,17 @@ import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Gives quarantined keys their last known values, and names them for the operator. For one thread. */
@@ -19,19 +24,39 @@ final class Salvage {
     /** No client waits and no request carries a last value here, so it can be far larger than on a node. */
     private static final int MAX_KEPT_BYTES = 1 << 30;
 
+    private record Name(int database, Key key) {}
+
     private final List<String> findings = new ArrayList<>();
 
-    static Quarantine quarantineOf(Databases databases) {
-        return new Quarantine(databases, MAX_KEPT_BYTES);
+    /** The quarantines that have begun here. The log can replace them by those of a node, which keeps less. */
+    private final Map<Name, QuarantinedValue> own = new HashMap<>();
+
+    Quarantine quarantineOf(Databases databases) {
+        return new Quarantine(
+                databases,
+                MAX_KEPT_BYTES,
+                (database, name, value) -> own.put(new Name(database, new Key(name)), value));
+    }
+
+    /** Names the keys that the scrub has found to differ, unless they are quarantined. Must precede the release. */
+    void suspect(Databases databases, Set<Key> names) {
+        Set<Key> different = new HashSet<>(names);
+        quarantineOf(databases).forEach((slot, entry) -> different.remove(new Key(entry.name())));
+        different.forEach(name -> findings.add("The key " + Ascii.quoted(name.bytes(), Integer.MAX_VALUE)
+                + " may be wrong, because its replay differs from the value that the primary had."));
     }
 
     /** Ends all quarantines. */
     void release(Databases databases) {
         quarantineOf(databases).forEach((slot, entry) -> {
+            int database = slot.database() + entry.prefix();
             QuarantinedValue value = requireNonNull(Quarantine.valueOf(entry));
+            if (value.last().existed() && value.last().payload().length == 0) {
+                value = own.getOrDefault(new Name(database, new Key(entry.name())), value);
+            }
             Object last = lastValue(value, databases.types());
             findings.add("The key " + Ascii.quoted(entry.name(), Integer.MAX_VALUE) + " of database "
-                    + (slot.database() + entry.prefix())
+                    + database
                     + (last == null
                             ? " is missing"
                             : " has its last known value, without " + value.skipped() + " writes")

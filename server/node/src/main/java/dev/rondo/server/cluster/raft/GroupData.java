@@ -50,6 +50,11 @@ public interface GroupData extends AutoCloseable {
     /** Takes a message from the data of another node. */
     void received(NodeId from, byte[] body) throws IOException;
 
+    /** Whether another node is fetching keys from this one. */
+    default boolean isRepairing() {
+        return false;
+    }
+
     /** Whether the disk refuses checkpoints. */
     boolean isDiskFailing();
 

@@ -898,6 +898,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     private void passOn() {
+        if (replicated != null) {
+            replicated.awaitHealthyReplica(data::isRepairing);
+        }
         requireNonNull(host).passOnAll(peerTable);
     }
 

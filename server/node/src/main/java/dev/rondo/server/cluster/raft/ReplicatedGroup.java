@@ -25,6 +25,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +39,11 @@ final class ReplicatedGroup implements Group {
 
     /** A group passes through unfit sizes while nodes join. The log warns only of one that lasts. */
     private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** How long a switch waits for the repair of a successor. */
+    private static final long MAX_REPAIR_NS = TimeUnit.SECONDS.toNanos(15);
+
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     /** Has no {@link Member}, because a change of its zone or weight is no news. */
     private record Leadership(@Nullable Identity primary, long term) {
@@ -255,6 +262,14 @@ final class ReplicatedGroup implements Group {
     void handOver() {
         if (isPrimary() && quorum() > 1 || primarySwitch.isUnderWay()) {
             primarySwitch.begin(true).exceptionally(failure -> self).join();
+        }
+    }
+
+    /** Waits while all replicas need keys that only this node has. A switch would quarantine these keys. */
+    void awaitHealthyReplica(BooleanSupplier isRepairing) {
+        long endNs = System.nanoTime() + MAX_REPAIR_NS;
+        while (isPrimary() && isRepairing.getAsBoolean() && inSyncReplicas() == 0 && System.nanoTime() - endNs < 0) {
+            LockSupport.parkNanos(RETRY_NS);
         }
     }
 

@@ -34,6 +34,7 @@ public final class AofSlotLoader implements LoadedContent {
     private final SlotHistory history;
     private final SlotReplay replay;
     private final LostKeys lost;
+    private boolean hasFailedEffects; // otherwise, keys are lost only because they were left out
     private final @Nullable String[] terms = new String[KeySlot.SLOTS]; // null if the contents are incomplete
     private @Nullable SlotAnnotation note; // on the next unit
 
@@ -143,6 +144,7 @@ public final class AofSlotLoader implements LoadedContent {
         } else if (spec.keysOrNone(command).stream().allMatch(key -> slot.find(StoredKey.of(database, key)) == null)) {
             return; // during a full sync, an effect can come before its key
         }
+        hasFailedEffects = true;
         lost.lose(database, spec, command);
     }
 
@@ -166,7 +168,14 @@ public final class AofSlotLoader implements LoadedContent {
 
     @Override
     public void end() {
-        lost.all().forEach(LostKeys.Name::report);
+        if (hasFailedEffects) {
+            lost.all().forEach(LostKeys.Name::report);
+        } else if (!lost.all().isEmpty()) {
+            log.warn(
+                    "{} keys are not loaded, because the node ended before a rewrite had stored their large values."
+                            + " They come from other nodes again",
+                    lost.all().size());
+        }
         Map<Integer, List<byte[]>> lostBySlot =
                 lost.all().stream().map(AofSlotLoader::stored).collect(Collectors.groupingBy(StoredKey::slotOf));
         for (int i = 0; i < KeySlot.SLOTS; i++) {
@@ -191,6 +200,6 @@ public final class AofSlotLoader implements LoadedContent {
 
     /** The number of keys that failed effects have cost. */
     public int lostKeys() {
-        return lost.all().size();
+        return hasFailedEffects ? lost.all().size() : 0;
     }
 }

@@ -1,7 +1,7 @@
 package dev.rondo.server.persistence.aof;
 
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.KeyAccess;
+import dev.rondo.server.command.KeyUse;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.resp.Ascii;
 import java.util.LinkedHashSet;
@@ -54,7 +54,7 @@ public final class LostKeys {
         if (lost.isEmpty()) {
             return true;
         }
-        List<KeyAccess> keys = KeyAccess.of(database, spec, command);
+        List<KeyUse> keys = KeyUse.of(database, spec, command);
         if (spec.readsUnnamedKeys(command)
                 || keys.stream().anyMatch(key -> key.needsValue() && lost.contains(nameOf(key)))) {
             lose(database, spec, command);
@@ -66,7 +66,7 @@ public final class LostKeys {
 
     /** Gives up the keys that an effect writes. */
     public void lose(int database, CommandSpec spec, byte[][] command) {
-        for (KeyAccess key : KeyAccess.of(database, spec, command)) {
+        for (KeyUse key : KeyUse.of(database, spec, command)) {
             if (key.isWrite()) {
                 remove.accept(nameOf(key));
                 lost.add(nameOf(key));
@@ -74,7 +74,7 @@ public final class LostKeys {
         }
     }
 
-    private static Name nameOf(KeyAccess key) {
+    private static Name nameOf(KeyUse key) {
         return new Name(key.database(), new Key(key.name()));
     }
 

@@ -6,6 +6,7 @@ import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.GroupRole;
@@ -37,6 +38,8 @@ final class KeyspaceLog implements ScriptCache.Listener {
     static final long MAX_REQUEST_BYTES = 64L << 20;
     /** A script gets no record if more than this would then wait for its commit. */
     private static final long MAX_WAITING_BYTES = 2 * MAX_REQUEST_BYTES;
+
+    static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final int MAX_DIRTY_KEYS = 500_000;
     /** Stands for {@link Databases#source} among the dirty keys. Each repair fetches the source too. */
@@ -72,6 +75,8 @@ final class KeyspaceLog implements ScriptCache.Listener {
     private volatile Contents contents = Contents.INCOMPLETE;
     private volatile long offset;
     private volatile boolean isFull;
+    private long allowedBytes = UNLIMITED;
+    private volatile boolean isOverLimit;
     private Consumer<Effects> observer = effects -> {};
 
     KeyspaceLog(Databases databases, Supplier<CommandTable> commands) {
@@ -138,6 +143,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
             return false;
         }
         tail.clear();
+        limitWrites(UNLIMITED);
         tailTerm = next;
         lastWrite = new Proposal(next, 0);
         term = next;
@@ -172,6 +178,9 @@ final class KeyspaceLog implements ScriptCache.Listener {
             markDirty(effects);
         } else {
             lastWrite = proposal;
+            if (allowedBytes != UNLIMITED) {
+                limitWrites(allowedBytes - ObjectSize.ofArray(record.length));
+            }
             observer.accept(effects);
         }
         return proposal;
@@ -199,6 +208,17 @@ final class KeyspaceLog implements ScriptCache.Listener {
         tail.add(record);
         trimTail();
         return new Proposal(serving, number);
+    }
+
+    /** Sets the size of the further writes after which {@link #isOverLimit} becomes true. */
+    synchronized void limitWrites(long bytes) {
+        allowedBytes = bytes;
+        isOverLimit = bytes < 0;
+    }
+
+    /** Whether writes should wait for a repair. */
+    boolean isOverLimit() {
+        return isOverLimit;
     }
 
     /** Sets whether writes are refused for lack of room. */

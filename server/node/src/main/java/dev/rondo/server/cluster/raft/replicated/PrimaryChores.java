@@ -23,6 +23,9 @@ final class PrimaryChores {
      */
     private static final long MAX_BYTES_WHILE_FULL = 16L << 20;
 
+    /** A replica takes up to so many ticks to apply an answer and to report that it is healthy. */
+    private static final int REPORT_TICKS = 20;
+
     private static final Logger logger = LoggerFactory.getLogger(PrimaryChores.class);
 
     private final GroupParts parts;
@@ -30,10 +33,14 @@ final class PrimaryChores {
     private final ScriptLanes scripts;
     private final RepairSender repairs;
     private final AtomicBoolean isRunning = new AtomicBoolean();
+    private final Runnable progress;
+    private volatile int ticksSinceRepair = REPORT_TICKS;
     private int ticks;
     private long bytesBeforeFull;
 
-    PrimaryChores(GroupParts parts, ReplicatedState state, ScriptLanes scripts) {
+    /** @param progress lets the writes go on that have waited for a repair */
+    PrimaryChores(GroupParts parts, ReplicatedState state, ScriptLanes scripts, Runnable progress) {
+        this.progress = progress;
         this.parts = parts;
         this.state = state;
         this.scripts = scripts;
@@ -44,8 +51,14 @@ final class PrimaryChores {
         repairs.requested(from, request);
     }
 
+    /** Whether a replica is getting keys from this node. */
+    boolean isRepairing() {
+        return repairs.hasWork() || ticksSinceRepair < REPORT_TICKS;
+    }
+
     /** Called ten times a second, by one thread. */
     void tick() {
+        ticksSinceRepair = repairs.hasWork() ? 0 : Math.min(ticksSinceRepair + 1, REPORT_TICKS);
         LeaderTerm term = state.log().term();
         boolean isFull = parts.served().refuses(KeyspaceStateMachine.GROUP);
         state.log().markFull(isFull);
@@ -72,6 +85,7 @@ final class PrimaryChores {
             repairs.abandon();
         } finally {
             isRunning.set(false);
+            progress.run();
         }
     }
 

@@ -54,7 +54,7 @@ final class RepairReceiver {
     private static final int MAX_SILENT_TICKS = 50;
 
     /** The writes that are held back may take this part of the free heap. */
-    private static final int HELD_SHARE = 4;
+    static final int HELD_SHARE = 4;
 
     /** The pause after a failed answer doubles up to so many ticks, which is five minutes. */
     private static final int MAX_PAUSE_TICKS = 3000;

@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * The primary's side of a repair; see {@link RepairReceiver}. It freezes the values that a replica has asked for, and
  * appends them to the log in pieces, while clients go on changing them. It answers one request at a time.
  *
+ * <p>A replica keeps the writes during an answer in memory. If they get too many, clients wait for the answer's end.
+ * Otherwise a busy server could never repair a large key.
+ *
  * <p>Any thread may call {@link #requested}, {@link #hasWork} and {@link #sentBytes}. The others run one at a time.
  */
 final class RepairSender {
@@ -44,8 +47,11 @@ final class RepairSender {
 
     private static final int MAX_RECORDS_PER_STEP = 16;
 
-    /** Packed values are copied under the locks. An answer leaves out the keys beyond this size. */
+    /** Some values are copied under the locks. An answer leaves out the keys beyond this size. */
     private static final int MAX_COPIED_BYTES = 16 << 20;
+
+    /** The writes during an answer may take this part of the free heap. That is half of what a replica holds back. */
+    private static final int WRITES_SHARE = 2 * RepairReceiver.HELD_SHARE;
 
     private record Answer(long offset, Set<Key> names) {}
 
@@ -55,7 +61,9 @@ final class RepairSender {
     private final Map<NodeId, Answer> answers = new HashMap<>(); // the last one for each node, in this term
     private final Queue<FrozenValue> unsent = new ConcurrentLinkedQueue<>();
     private @Nullable LeaderTerm term;
+    /** An answer is followed by a rest of its own length. So a fault that repeats on a large key can't fill the log. */
     private int restSteps;
+
     private final LongAdder sentBytes = new LongAdder();
 
     RepairSender(Databases databases, KeyspaceLog log) {
@@ -84,11 +92,12 @@ final class RepairSender {
             term = serving;
             abandon();
             answers.clear();
+            restSteps = 0;
         }
         if (!unsent.isEmpty()) {
             return;
         }
-        if (restSteps > 0) { // a fault that repeats on a large key must not fill the log
+        if (restSteps > 0) {
             restSteps--;
             return;
         }
@@ -114,6 +123,9 @@ final class RepairSender {
         if (!names.isEmpty()) {
             NamedSlots.locked(databases, names, all -> append(serving, freeze(names)));
             answers.put(from, new Answer(log.offset(), names));
+            if (!unsent.isEmpty()) {
+                log.limitWrites(databases.memory().clientLimitBytes() / WRITES_SHARE);
+            }
         }
     }
 
@@ -126,8 +138,9 @@ final class RepairSender {
             NamedSlots.forEachEntry(databases, key.name(), (slot, entry) -> {
                 long bytes = Footprint.of(entry);
                 key.values().add(new LogRecord.ValueHeader(slot.database(), entry.expireAtMs(), bytes));
-                copiedBytes.add(entry.unpacked() == null ? bytes : 0);
-                unsent.add(new FrozenValue(slot, entry.value()));
+                FrozenValue frozen = new FrozenValue(slot, entry.value());
+                copiedBytes.add(frozen.shared == null ? bytes : 0);
+                unsent.add(frozen);
             });
         }
         return new LogRecord.Repair(databases.source(), keys).encode();
@@ -136,12 +149,17 @@ final class RepairSender {
     /** Appends the next pieces. Scripts may run. */
     void sendPieces() {
         LeaderTerm serving = term;
-        for (int i = 0; serving != null && i < MAX_RECORDS_PER_STEP && !unsent.isEmpty(); i++) {
-            if (i > 0 && serving.waitingBytes() > MAX_WAITING_BYTES) {
-                return;
-            }
+        if (serving == null || unsent.isEmpty()) {
+            return;
+        }
+        int records = 0;
+        do {
             append(serving, nextRecord());
-            restSteps += i == 1 ? 1 : 0;
+        } while (!unsent.isEmpty() && ++records < MAX_RECORDS_PER_STEP && serving.waitingBytes() <= MAX_WAITING_BYTES);
+        if (unsent.isEmpty()) {
+            log.limitWrites(KeyspaceLog.UNLIMITED);
+        } else {
+            restSteps++;
         }
     }
 
@@ -170,6 +188,7 @@ final class RepairSender {
 
     /** Gives up the present answer. */
     void abandon() {
+        log.limitWrites(KeyspaceLog.UNLIMITED);
         while (!unsent.isEmpty()) {
             unsent.remove().close();
         }

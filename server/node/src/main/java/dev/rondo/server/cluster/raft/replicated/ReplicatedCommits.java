@@ -100,7 +100,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         listeners.forEach(Runnable::run);
     }
 
-    /** Holds writes back before they run, while too many are not committed. */
+    /** Holds writes back before they run, while too many are not committed or wait for a repair. */
     private void limitBacklog() {
         if (holdsBack == isBacklogFull()) {
             return;
@@ -119,7 +119,9 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
     private boolean isBacklogFull() {
         LeaderTerm term = log.term();
-        return term != null && term.isBacklogFull() && !served.lacksDisk(); // held writes could not get their error
+        return term != null
+                && (term.isBacklogFull() || log.isOverLimit())
+                && !served.lacksDisk(); // held writes could not get their error
     }
 
     @Override

@@ -76,10 +76,10 @@ public final class ReplicatedData implements GroupData {
                 commands.stats,
                 commands.scripts.cache(),
                 new Quarantine(parts.databases()));
-        this.chores = new PrimaryChores(parts, state, commands.scripts);
         this.log = state.log();
         this.commits =
                 new ReplicatedCommits(log, rules, options.raft().acknowledgement(), parts.served(), commands.pauseGate);
+        this.chores = new PrimaryChores(parts, state, commands.scripts, commits::progressed);
         this.machine = new KeyspaceStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);
         this.checkpoints = new CheckpointWriter(parts.checkpoints(), machine::write, parts.loader(), System::nanoTime);
     }
@@ -172,6 +172,11 @@ public final class ReplicatedData implements GroupData {
     @Override
     public void received(NodeId from, byte[] body) {
         chores.repairRequested(from, body);
+    }
+
+    @Override
+    public boolean isRepairing() {
+        return chores.isRepairing();
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.snapshot.KeyspaceFile;
@@ -15,10 +16,12 @@ import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.scripting.ScriptException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Everything that the log of a replicated server describes: the keys, the scripts from EVAL, and the source of
- * REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time, while no
- * script runs.
+ * REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time. Only the
+ * digests of the scrub may be applied while a script runs.
  */
 public final class ReplicatedState {
     private static final Logger logger = LoggerFactory.getLogger(ReplicatedState.class);
@@ -70,8 +73,13 @@ public final class ReplicatedState {
         scripts.listener(log);
     }
 
-    /** Fills databases from the files of a node that does not run. {@code checkpoint} is null if it has none. */
-    public static void recover(
+    /**
+     * Fills databases from the files of a node that does not run.
+     *
+     * @param checkpoint null if the node has none
+     * @return the names of the keys that may differ from the primary's
+     */
+    public static Set<Key> recover(
             Databases databases,
             CommandTable commands,
             Quarantine quarantine,
@@ -83,6 +91,9 @@ public final class ReplicatedState {
         state.load(checkpoint, System.currentTimeMillis());
         records.forEach(state::apply);
         state.repair.end();
+        Set<Key> suspects = new HashSet<>(state.suspects.names());
+        suspects.remove(KeyspaceLog.SOURCE);
+        return suspects;
     }
 
     KeyspaceLog log() {

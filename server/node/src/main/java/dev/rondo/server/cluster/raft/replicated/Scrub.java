@@ -52,8 +52,14 @@ final class Scrub {
     private volatile long restingOffset; // the offset of the log, if it has only digests since the pass began
     private final LongAdder passes = new LongAdder();
 
-    /** Where a replica goes on looking for keys that the primary lacks, by slot. */
-    private final Map<Slot, Long> surplusCursors = new HashMap<>();
+    /**
+     * A replica's search of a slot for keys that the primary lacks.
+     *
+     * @param triesLarge whether it has tried all small keys in vain. A wrong guess at a large key costs much
+     */
+    private record Search(long cursor, boolean triesLarge) {}
+
+    private final Map<Slot, Search> searches = new HashMap<>();
 
     Scrub(Databases databases, KeyspaceLog log, SuspectKeys suspects) {
         this.databases = databases;
@@ -196,6 +202,8 @@ final class Scrub {
         }
         if (slot.size() + missing > size) {
             findSurplus(slot, keys, keys.size() == size);
+        } else {
+            searches.remove(slot);
         }
     }
 
@@ -203,16 +211,19 @@ final class Scrub {
     private void findSurplus(Slot slot, List<LogRecord.KeyDigest> listed, boolean isWholeSlot) {
         Set<Key> known = listed.stream().map(key -> new Key(key.name())).collect(Collectors.toSet());
         List<byte[]> names = new ArrayList<>();
-        long next = surplusCursors.getOrDefault(slot, 0L);
+        if (!isWholeSlot && !searches.containsKey(slot)) {
+            suspects.hasSurplus(slot);
+        }
+        Search search = searches.getOrDefault(slot, new Search(0, false));
+        long next = search.cursor;
         do {
             next = slot.scan(next, entry -> {
-                if (isWholeSlot || bytesOf(entry) <= Quarantine.MAX_KEPT_BYTES) { // a guess is not worth more
+                if (isWholeSlot || search.triesLarge || bytesOf(entry) <= Quarantine.MAX_KEPT_BYTES) {
                     names.add(entry.name());
                 }
             });
         } while (next != 0 && names.size() < 2 * MAX_KEYS);
-        surplusCursors.put(slot, next);
-        surplusCursors.remove(slot, 0L);
+        searches.put(slot, new Search(next, search.triesLarge || next == 0));
         names.removeIf(name -> known.contains(new Key(name)));
         names.forEach(isWholeSlot ? suspects::differs : suspects::mayDiffer);
     }

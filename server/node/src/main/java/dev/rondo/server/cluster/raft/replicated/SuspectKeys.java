@@ -80,6 +80,15 @@ final class SuspectKeys {
         }
     }
 
+    /** Notes that a slot has more keys than the primary's. The scrub does not know which. */
+    void hasSurplus(Slot slot) {
+        logger.error(
+                "Slot {} of database {} has keys that the primary lacks. This node needs a repair",
+                slot.index(),
+                slot.database());
+        differences.increment();
+    }
+
     /** Adds a key if there is room. Returns whether it is new. */
     boolean mayDiffer(byte[] name) {
         return names.size() < MAX_DIFFERENT && names.add(new Key(name));

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft.replicated;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
@@ -65,19 +66,28 @@ final class UnitApplier {
     @Nullable Damage apply(LogRecord.Unit unit) {
         locks.clear();
         swappedDatabases.clear();
-        unit.effects().forEach(this::addSlots);
+        List<LogRecord.Effect> effects = new ArrayList<>(unit.effects().size());
+        String failure = null;
+        for (LogRecord.Effect effect : unit.effects()) {
+            try {
+                addSlots(effect);
+                effects.add(effect);
+            } catch (CommandException | IndexOutOfBoundsException e) { // its keys are unknown; the scrub finds them
+                failure = specOf(effect.command()).fullName() + " has malformed arguments";
+                isolated.add(KeyspaceLog.SOURCE.bytes());
+            }
+        }
         if (!swappedDatabases.isEmpty()) {
             addSwappedSlots();
         }
         locks.lock();
         try {
-            String failure = null;
-            for (LogRecord.Effect effect : unit.effects()) {
+            for (LogRecord.Effect effect : effects) {
                 String error = runOrSkip(effect, unit.nowMs());
                 failure = failure == null ? error : failure;
             }
-            for (int i = 0; failure != null && i < unit.effects().size(); i++) {
-                isolate(unit.effects().get(i), failure, false);
+            for (int i = 0; failure != null && i < effects.size(); i++) {
+                isolate(effects.get(i), failure, false);
             }
             return failure == null && isolated.isEmpty() ? null : new Damage(failure, List.copyOf(isolated));
         } finally {

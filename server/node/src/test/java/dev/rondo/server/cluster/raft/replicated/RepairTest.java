@@ -112,6 +112,35 @@ class RepairTest {
     }
 
     @Test
+    void clientsWaitForARepairBeforeTheirWritesOverflowTheReplicas() {
+        primary.run(0, "SETRANGE large " + (30 << 20) + " x");
+        group.heal();
+        group.nodes.forEach(node -> {
+            node.databases.memory().heapBytes(0);
+            node.databases.memory().headroomBytes(8 << 20);
+        });
+        primary.run(0, "UNREPLAYABLE large");
+        untilAllReplicas(node -> node.data.state().repair().isReceiving());
+        for (int i = 0; replicas.stream().anyMatch(node -> node.data.loaded() == 0); i++) {
+            assertTrue(i < 50, "the repair does not end");
+            for (int write = 0; write < 10 && primary.pauseGate.isOpen(); write++) {
+                primary.run(0, "SET other " + "x".repeat(100_000));
+            }
+            group.tick();
+        }
+        assertTrue(primary.pauseGate.isOpen());
+        awaitRepair();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"MOVE queue", "SWAPDB 0", "SWAPDB 0 x", "SWAPDB 0 -1"})
+    void aMalformedEffectEndsNoNode(String effect) {
+        primary.run(0, "MALFORMED " + effect);
+        awaitRepair();
+        replicas.forEach(node -> assertEquals(1, node.info("raft_writes_not_replayed")));
+    }
+
+    @Test
     void writesThatWaitedForAnUnfinishedAnswerSurviveItsPrimary() {
         primary.run(0, "SETRANGE large " + (30 << 20) + " x");
         primary.run(0, "UNREPLAYABLE large");
@@ -247,6 +276,7 @@ class RepairTest {
         put(replicas.get(1), 0, "{tag}surplus", "x", Entry.NO_EXPIRY);
         awaitWholeScrub();
         awaitRepair();
+        replicas.forEach(node -> assertTrue(node.info("raft_scrub_differences") > 0));
     }
 
     @Test

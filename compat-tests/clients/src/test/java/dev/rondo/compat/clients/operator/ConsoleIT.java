@@ -55,7 +55,10 @@ class ConsoleIT {
     private static final List<RespConnection> admins = new ArrayList<>();
 
     private static RondoCluster cluster;
-    /** The two nodes that are not the coordinator. The page comes from the first one. */
+    /**
+     * The two nodes that are not the coordinator. The page comes from the first one. The second has joined last, so it
+     * does not claim to be the coordinator when it loses the real one. Two claims can merge again at any time.
+     */
     private static List<ServerProcess> followers;
 
     private static Browser browser;
@@ -64,7 +67,9 @@ class ConsoleIT {
     static void logIn() {
         CompletableFuture<Browser> starting = CompletableFuture.supplyAsync(Browser::new);
         try {
-            cluster = RondoCluster.startWithConsoles(3, "--enable-admin-command", "yes");
+            cluster = RondoCluster.startWithConsoles(2, "--enable-admin-command", "yes");
+            cluster.addNode();
+            cluster.awaitOk();
         } finally {
             browser = starting.join();
         }

@@ -1,6 +1,5 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.datatype.Value;
 import java.util.function.Supplier;
 
 /**
@@ -8,23 +7,6 @@ import java.util.function.Supplier;
  * under the slot's lock, before each change.
  */
 public interface CopyOnWriteView {
-    /** The view of a single value. It learns of changes from the value, and from the slot only which lock it needs. */
-    interface OfValue extends CopyOnWriteView, Value.MemberObserver {
-        /** Called when the value is stored under another key. Its old slot and its new one are locked. */
-        void follow(Slot newHome);
-
-        @Override
-        default void changing(Entry entry) {}
-
-        @Override
-        default void clearing(ClearedEntries all, long bytes) {}
-
-        @Override
-        default boolean has(Entry entry) {
-            return true;
-        }
-    }
-
     /** Locks and returns the slot that shows a view. Until then, a client can move the view to another slot. */
     static Slot lock(Supplier<Slot> home) {
         while (true) {

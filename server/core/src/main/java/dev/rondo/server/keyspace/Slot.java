@@ -429,7 +429,7 @@ public final class Slot extends ReservableLock {
     private void announceMove(Object value) {
         if (value instanceof Value collection && collection.isObserved()) {
             for (Value.MemberObserver observer : collection.observers()) {
-                if (observer instanceof CopyOnWriteView.OfValue view) {
+                if (observer instanceof ValueView view) {
                     view.follow(this);
                 }
             }

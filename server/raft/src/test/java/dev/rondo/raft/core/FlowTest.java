@@ -121,11 +121,14 @@ class FlowTest {
         Schedule group = Schedule.intact();
         group.lose(Schedule.entriesTo(1));
         ledBy3(group).live(OPTIONS.stalledTicks());
+        assertOnlyMember2IsInSync(group);
+    }
+
+    private static void assertOnlyMember2IsInSync(Schedule group) {
+        List<FollowerStatus> followers = group.group(3).followers();
         assertEquals(
                 List.of(false, true),
-                group.group(3).followers().stream()
-                        .map(FollowerStatus::isInSync)
-                        .toList());
+                followers.stream().map(FollowerStatus::isInSync).toList());
     }
 
     @Test
@@ -135,11 +138,7 @@ class FlowTest {
         group.propose(3);
         group.live(OPTIONS.maxLagTicks());
         group.assertLeads(3, 1);
-        assertEquals(
-                List.of(false, true),
-                group.group(3).followers().stream()
-                        .map(FollowerStatus::isInSync)
-                        .toList());
+        assertOnlyMember2IsInSync(group);
     }
 
     @Test

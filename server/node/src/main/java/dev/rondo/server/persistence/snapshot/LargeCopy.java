@@ -2,25 +2,24 @@ package dev.rondo.server.persistence.snapshot;
 
 import dev.rondo.server.datatype.FrozenMembers;
 import dev.rondo.server.datatype.Value;
-import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.ValueView;
 import dev.rondo.server.rdb.RdbWriter;
 
 /**
  * A large hash, set or sorted set as it was at the start of a snapshot. Its unchanged members are still read from the
- * value itself, under the lock of the slot that has it now. RENAME, MOVE and SWAPDB change which slot that is.
+ * value itself, under the lock of the slot that has it now.
  *
  * <p>Created under the slot's lock, by any thread. Then used by the thread that writes the snapshot.
  */
-final class LargeCopy implements EncodedKeys.Copy, CopyOnWriteView.OfValue {
+final class LargeCopy extends ValueView implements EncodedKeys.Copy {
     private final Value value;
     private final FrozenMembers<?> members;
     private final long version;
-    private volatile Slot home;
     private boolean hasMoreParts = true;
 
     LargeCopy(Slot home, Value value, FrozenMembers<?> members, long version) {
-        this.home = home;
+        super(home);
         this.value = value;
         this.members = members;
         this.version = version;
@@ -44,7 +43,7 @@ final class LargeCopy implements EncodedKeys.Copy, CopyOnWriteView.OfValue {
             if (!hasMoreParts) {
                 return false;
             }
-            Slot slot = CopyOnWriteView.lock(() -> home);
+            Slot slot = lock();
             try {
                 hasMoreParts = members.takePart();
             } finally {
@@ -56,24 +55,13 @@ final class LargeCopy implements EncodedKeys.Copy, CopyOnWriteView.OfValue {
 
     @Override
     public void release() {
-        Slot slot = CopyOnWriteView.lock(() -> home);
+        Slot slot = lock();
         try {
             value.unobserve(this);
             slot.detach(this);
         } finally {
             slot.unlock();
         }
-    }
-
-    @Override
-    public void movedTo(Slot newHome) {
-        home = newHome;
-    }
-
-    @Override
-    public void follow(Slot newHome) {
-        home.detach(this);
-        newHome.attach(this);
     }
 
     @Override

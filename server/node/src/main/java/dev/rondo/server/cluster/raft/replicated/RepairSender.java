@@ -6,11 +6,11 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.datatype.PieceWriter;
 import dev.rondo.server.datatype.Value;
-import dev.rondo.server.keyspace.CopyOnWriteView;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.ValueView;
 import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
@@ -195,13 +195,12 @@ final class RepairSender {
     }
 
     /** A value as it was. Its unchanged members are read under the lock of the slot that has it now. */
-    private static final class FrozenValue implements CopyOnWriteView.OfValue {
+    private static final class FrozenValue extends ValueView {
         private final PieceWriter pieces;
         private final @Nullable Value shared;
-        private volatile Slot home;
 
         FrozenValue(Slot home, Object value) {
-            this.home = home;
+            super(home);
             this.pieces = new PieceWriter(value);
             pieces.detach();
             this.shared = value instanceof Value collection && collection.isObserved() ? collection : null;
@@ -212,7 +211,7 @@ final class RepairSender {
         }
 
         boolean writeNext(RdbWriter piece) {
-            Slot slot = CopyOnWriteView.lock(() -> home);
+            Slot slot = lock();
             try {
                 return pieces.writeNext(piece, PIECE_BYTES);
             } finally {
@@ -221,7 +220,7 @@ final class RepairSender {
         }
 
         void close() {
-            Slot slot = CopyOnWriteView.lock(() -> home);
+            Slot slot = lock();
             try {
                 pieces.close();
                 if (shared != null) {
@@ -231,17 +230,6 @@ final class RepairSender {
             } finally {
                 slot.unlock();
             }
-        }
-
-        @Override
-        public void movedTo(Slot newHome) {
-            home = newHome;
-        }
-
-        @Override
-        public void follow(Slot newHome) {
-            home.detach(this);
-            newHome.attach(this);
         }
 
         @Override

@@ -2,10 +2,12 @@ package dev.rondo.server.bootstrap.recovery;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.cluster.raft.replicated.ReplicatedState;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -31,7 +33,9 @@ final class Salvage {
     /** The quarantines that have begun here. The log can replace them by those of a node, which keeps less. */
     private final Map<Name, QuarantinedValue> own = new HashMap<>();
 
+    /** Begins a replay into empty databases. */
     Quarantine quarantineOf(Databases databases) {
+        own.clear();
         return new Quarantine(
                 databases,
                 MAX_KEPT_BYTES,
@@ -41,19 +45,19 @@ final class Salvage {
     /** Names the keys that the scrub has found to differ, unless they are quarantined. Must precede the release. */
     void suspect(Databases databases, Set<Key> names) {
         Set<Key> different = new HashSet<>(names);
-        quarantineOf(databases).forEach((slot, entry) -> different.remove(new Key(entry.name())));
+        new Quarantine(databases).forEach((slot, entry) -> different.remove(new Key(entry.name())));
+        if (different.remove(ReplicatedState.UNKNOWN_KEYS)) {
+            findings.add("A write whose keys are unknown could not be replayed, so any key may be wrong.");
+        }
         different.forEach(name -> findings.add("The key " + Ascii.quoted(name.bytes(), Integer.MAX_VALUE)
                 + " may be wrong, because its replay differs from the value that the primary had."));
     }
 
     /** Ends all quarantines. */
     void release(Databases databases) {
-        quarantineOf(databases).forEach((slot, entry) -> {
+        new Quarantine(databases).forEach((slot, entry) -> {
             int database = slot.database() + entry.prefix();
-            QuarantinedValue value = requireNonNull(Quarantine.valueOf(entry));
-            if (value.last().existed() && value.last().payload().length == 0) {
-                value = own.getOrDefault(new Name(database, new Key(entry.name())), value);
-            }
+            QuarantinedValue value = fullest(database, entry);
             Object last = lastValue(value, databases.types());
             findings.add("The key " + Ascii.quoted(entry.name(), Integer.MAX_VALUE) + " of database "
                     + database
@@ -63,6 +67,13 @@ final class Salvage {
                     + ", because " + value.reason() + ".");
             KeyState.put(slot, entry.key(), last, value.last().expireAtMs());
         });
+    }
+
+    private QuarantinedValue fullest(int database, Entry entry) {
+        QuarantinedValue stored = requireNonNull(Quarantine.valueOf(entry));
+        QuarantinedValue kept = own.getOrDefault(new Name(database, new Key(entry.name())), stored);
+        boolean isSameFault = kept.reason().equals(stored.reason()) && kept.skipped() == stored.skipped();
+        return isSameFault && stored.last().payload().length == 0 ? kept : stored;
     }
 
     /** Null if there was none, or if the failed write has left it unusable. */

@@ -21,13 +21,18 @@ final class PrimarySwitch {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final List<Group.Drain> drains = new CopyOnWriteArrayList<>();
+    private final Runnable prepare;
     private final Supplier<Member> transfer;
     private @Nullable CompletableFuture<Member> last; // guarded by this
     private volatile boolean isForced;
     private volatile long endedAtNs;
 
-    /** @param transfer waits for the new primary and returns it, or throws */
-    PrimarySwitch(Supplier<Member> transfer) {
+    /**
+     * @param prepare runs before the drains, and may wait
+     * @param transfer waits for the new primary and returns it, or throws
+     */
+    PrimarySwitch(Runnable prepare, Supplier<Member> transfer) {
+        this.prepare = prepare;
         this.transfer = transfer;
     }
 
@@ -62,6 +67,7 @@ final class PrimarySwitch {
     }
 
     private Member run() {
+        prepare.run();
         try {
             drain();
             return transfer.get();

@@ -199,7 +199,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.transfers = new CheckpointTransfers(
                 checkpoints, this::send, peerTable::node, System::nanoTime, files, this::isSound);
         this.replicated = form == Form.REPLICATED
-                ? new ReplicatedGroup(service.self(), peerTable, served, met, this::passOn)
+                ? new ReplicatedGroup(service.self(), peerTable, served, met, this::passOn, this::isRepairing)
                 : null;
         this.data = newData.apply(new GroupParts(
                 databases,
@@ -897,10 +897,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
+    private boolean isRepairing() {
+        return data.isRepairing();
+    }
+
     private void passOn() {
-        if (replicated != null) {
-            replicated.awaitHealthyReplica(data::isRepairing);
-        }
         requireNonNull(host).passOnAll(peerTable);
     }
 

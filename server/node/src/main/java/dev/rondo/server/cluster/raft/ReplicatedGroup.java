@@ -40,8 +40,11 @@ final class ReplicatedGroup implements Group {
     /** A group passes through unfit sizes while nodes join. The log warns only of one that lasts. */
     private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** How long a switch waits for the repair of a successor. */
+    /** How long a switch waits for the repair of a successor, while clients are still served. */
     private static final long MAX_REPAIR_NS = TimeUnit.SECONDS.toNanos(15);
+
+    /** The same after the drain, for the last writes. */
+    private static final long MAX_LAST_REPAIR_NS = TimeUnit.SECONDS.toNanos(2);
 
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
@@ -57,7 +60,9 @@ final class ReplicatedGroup implements Group {
     private final ServedGroups served;
     private final Map<NodeId, Member> met;
     private final Runnable passOn;
-    private final PrimarySwitch primarySwitch = new PrimarySwitch(this::transfer);
+    private final BooleanSupplier isRepairing;
+    private final PrimarySwitch primarySwitch =
+            new PrimarySwitch(() -> awaitHealthyReplica(MAX_REPAIR_NS), this::transfer);
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<NodeId, ReplicaStatus> replicas = new ConcurrentHashMap<>();
     private final OffsetHistory offsets = new OffsetHistory();
@@ -73,8 +78,16 @@ final class ReplicatedGroup implements Group {
     /**
      * @param met all nodes that this one has met; the caller keeps it current
      * @param passOn transfers the leadership, and waits for some time until another node has it
+     * @param isRepairing whether a replica is fetching keys from this node
      */
-    ReplicatedGroup(Member self, PeerTable peers, ServedGroups served, Map<NodeId, Member> met, Runnable passOn) {
+    ReplicatedGroup(
+            Member self,
+            PeerTable peers,
+            ServedGroups served,
+            Map<NodeId, Member> met,
+            Runnable passOn,
+            BooleanSupplier isRepairing) {
+        this.isRepairing = isRepairing;
         this.self = self;
         this.peers = peers;
         this.served = served;
@@ -266,14 +279,15 @@ final class ReplicatedGroup implements Group {
     }
 
     /** Waits while all replicas need keys that only this node has. A switch would quarantine these keys. */
-    void awaitHealthyReplica(BooleanSupplier isRepairing) {
-        long endNs = System.nanoTime() + MAX_REPAIR_NS;
+    private void awaitHealthyReplica(long timeoutNs) {
+        long endNs = System.nanoTime() + timeoutNs;
         while (isPrimary() && isRepairing.getAsBoolean() && inSyncReplicas() == 0 && System.nanoTime() - endNs < 0) {
             LockSupport.parkNanos(RETRY_NS);
         }
     }
 
     private Member transfer() {
+        awaitHealthyReplica(MAX_LAST_REPAIR_NS);
         passOn.run();
         Member primary = primary();
         if (primary == null || primary.equals(self)) {

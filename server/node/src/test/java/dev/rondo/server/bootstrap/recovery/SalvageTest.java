@@ -29,10 +29,11 @@ class SalvageTest {
     void aLastValueOutlivesTheQuarantineOfANodeThatCouldNotKeepIt() {
         byte[][] effect = {Ascii.bytes("INCR"), KEY};
         CommandSpec incr = new CommandTable(Commands.ofData(() -> 1 << 20)).named(effect);
+        QuarantinedValue lost = new QuarantinedValue("of a bug", QuarantinedValue.LastState.LOST);
         slot.lock();
         KeyState.put(slot, KEY, Ascii.bytes("old"), Entry.NO_EXPIRY);
         salvage.quarantineOf(databases).isolate(0, requireNonNull(incr), effect, "of a bug", true);
-        KeyState.put(slot, KEY, new QuarantinedValue("of a bug", QuarantinedValue.LastState.LOST), Entry.NO_EXPIRY);
+        KeyState.put(slot, KEY, lost.skipping(effect, 0), Entry.NO_EXPIRY);
         slot.unlock();
 
         salvage.suspect(databases, Set.of(new Key(KEY), new Key(Ascii.bytes("other"))));

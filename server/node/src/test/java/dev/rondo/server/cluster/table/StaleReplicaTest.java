@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.UnexplainedRepairs;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulationTrace;
@@ -124,6 +125,7 @@ class StaleReplicaTest {
     }
 
     @Test
+    @UnexplainedRepairs.Expected
     void aCopyOnWhichAnEffectFailsIsComparedWithItsPrimary() {
         firstWithReplica();
         write("SET-OR-FAIL k w");

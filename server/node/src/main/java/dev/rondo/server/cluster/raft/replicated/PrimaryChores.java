@@ -64,6 +64,7 @@ final class PrimaryChores {
         state.log().markFull(isFull);
         bytesBeforeFull = isFull ? bytesBeforeFull : repairs.sentBytes();
         if (term != null && (term.isBacklogFull() || repairs.sentBytes() - bytesBeforeFull > MAX_BYTES_WHILE_FULL)) {
+            progress.run(); // writes must not wait for a repair that waits for room
             return;
         }
         boolean scrubs = ++ticks % SCRUB_TICKS == 0 && !isFull && state.scrub().isDue();

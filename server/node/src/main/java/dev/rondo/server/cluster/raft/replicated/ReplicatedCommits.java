@@ -120,7 +120,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     private boolean isBacklogFull() {
         LeaderTerm term = log.term();
         return term != null
-                && (term.isBacklogFull() || log.isOverLimit())
+                && (term.isBacklogFull() || log.isOverLimit() && !served.refuses(KeyspaceStateMachine.GROUP))
                 && !served.lacksDisk(); // held writes could not get their error
     }
 

@@ -16,7 +16,6 @@ import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.scripting.ScriptException;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +33,9 @@ import org.slf4j.LoggerFactory;
  * digests of the scrub may be applied while a script runs.
  */
 public final class ReplicatedState {
+    /** Stands for the keys of a failed effect that has named none. */
+    public static final Key UNKNOWN_KEYS = KeyspaceLog.SOURCE;
+
     private static final Logger logger = LoggerFactory.getLogger(ReplicatedState.class);
     private static final String OFFSET = "rondo-offset";
     private static final String SOURCE = "rondo-source";
@@ -77,7 +79,7 @@ public final class ReplicatedState {
      * Fills databases from the files of a node that does not run.
      *
      * @param checkpoint null if the node has none
-     * @return the names of the keys that may differ from the primary's
+     * @return the names of the keys that may differ from the primary's; perhaps {@link #UNKNOWN_KEYS}
      */
     public static Set<Key> recover(
             Databases databases,
@@ -91,9 +93,7 @@ public final class ReplicatedState {
         state.load(checkpoint, System.currentTimeMillis());
         records.forEach(state::apply);
         state.repair.end();
-        Set<Key> suspects = new HashSet<>(state.suspects.names());
-        suspects.remove(KeyspaceLog.SOURCE);
-        return suspects;
+        return state.suspects.names();
     }
 
     KeyspaceLog log() {

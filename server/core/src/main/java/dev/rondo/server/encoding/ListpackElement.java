@@ -58,7 +58,8 @@ public final class ListpackElement {
             return DAMAGED;
         }
         int afterwards = at + (int) data + back;
-        return backLength(bytes, afterwards) == data ? (int) data + back : DAMAGED;
+        boolean endsInside = bytes[at + (int) data] >= 0; // otherwise it depends on the bytes before it
+        return endsInside && backLength(bytes, afterwards) == data ? (int) data + back : DAMAGED;
     }
 
     /** The length of a whole element. */

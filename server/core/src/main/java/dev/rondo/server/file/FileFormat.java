@@ -33,7 +33,9 @@ public enum FileFormat {
     RAFT_DEPARTURES("raft-departures"),
     RAFT_CHECKPOINT("raft-checkpoint");
 
-    private static final String NAME = "rondo-format";
+    /** The auxiliary field that has the label in an RDB file. */
+    public static final String NAME = "rondo-format";
+
     private static final int VERSION = 1;
     private static final int MAX_LABEL_BYTES = 64;
 

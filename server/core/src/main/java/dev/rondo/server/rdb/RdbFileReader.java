@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,15 @@ public final class RdbFileReader {
 
         /** The value that is being decoded will take up to so much more memory. The method may throw. */
         default void expanding(long bytes) {}
+
+        /**
+         * A value of a known type can't be decoded. Returns null to refuse the file, as by default. Otherwise returns a
+         * replacement, and has read to the end of the value; see {@link IntactFile#skipRest}.
+         */
+        default @Nullable Object undecodable(EncodedKey key, long remainingBytes, Exception cause)
+                throws RdbFormatException {
+            return null;
+        }
 
         /**
          * A key.
@@ -203,20 +213,38 @@ public final class RdbFileReader {
         }
         if (type == ModuleId.RDB_TYPE) {
             ModuleId module = ModuleId.of(in.peekLength());
-            if (!types.hasModuleType(module.name()) && visitor.skips(module.kind())) {
+            if (!types.hasModuleType(module.name())) {
                 in.readLength();
+                if (!visitor.skips(module.kind())) {
+                    throw module.unknown();
+                }
                 ModuleReader.skipFields(in);
                 return;
             }
         }
-        if (visitor.takes(new EncodedKey(key, expireAtMs, version, type, in))) {
+        EncodedKey encoded = new EncodedKey(key, expireAtMs, version, type, in);
+        if (visitor.takes(encoded)) {
             return;
         }
-        Object value = in.readAnyValue(type, types);
+        Object value = readValue(encoded);
         if (value instanceof RdbValue collection && collection.isEmpty()) {
             emptyKeys++;
         } else {
             visitor.key(key, value, expireAtMs);
+        }
+    }
+
+    private Object readValue(EncodedKey key) throws RdbFormatException {
+        long remainingBytes = in.remaining();
+        try {
+            return in.readAnyValue(key.type, types);
+        } catch (RdbFormatException | RuntimeException e) {
+            Object replacement =
+                    e.getCause() instanceof IOException ? null : visitor.undecodable(key, remainingBytes, e);
+            if (replacement == null) {
+                throw e;
+            }
+            return replacement;
         }
     }
 
@@ -301,7 +329,7 @@ public final class RdbFileReader {
     }
 
     /** A file, and the checksum of everything before its last eight bytes. */
-    private static final class FileContent implements RdbReader.Source {
+    static final class FileContent implements RdbReader.Source {
         private final InputStream file;
         private final long size;
         private long position;

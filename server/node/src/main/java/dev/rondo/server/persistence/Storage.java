@@ -296,7 +296,7 @@ public final class Storage {
     private long loadSnapshot(Path path, LoadedContent content, long nowMs) throws StartException, IOException {
         long startNs = System.nanoTime();
         FileFormat.SNAPSHOT.checkVersion(path);
-        SnapshotLoader loader = new SnapshotLoader(databases, !path.equals(snapshotFile()), nowMs);
+        SnapshotLoader loader = new SnapshotLoader(databases, !path.equals(snapshotFile()), nowMs).quarantiningIn(path);
         long end;
         try (loader;
                 InputStream stream = Files.newInputStream(path)) {

@@ -5,12 +5,23 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.util.function.Consumer;
 
 /** Commands with a bug on purpose. Two are TAPE.ADD for their client, but their replay appends a further 1000. */
-final class ReplayBugs {
+public final class ReplayBugs {
+    /** A tape with this number can be saved, but not loaded. */
+    public static final long UNLOADABLE = -13;
+
     private ReplayBugs() {}
+
+    static long loaded(long number) throws RdbFormatException {
+        if (number == UNLOADABLE) {
+            throw new RdbFormatException("a bug on purpose");
+        }
+        return number;
+    }
 
     /** The replay of TAPE.THROW throws in the middle of its change. */
     static CommandSpec throwing() {

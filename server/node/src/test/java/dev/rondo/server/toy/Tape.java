@@ -41,7 +41,7 @@ final class Tape extends Value {
     static Tape load(ModuleReader in) throws RdbFormatException {
         Tape tape = new Tape();
         for (int left = in.readCount(); left > 0; left--) {
-            tape.numbers.add(in.readLong());
+            tape.numbers.add(ReplayBugs.loaded(in.readLong()));
         }
         return tape;
     }

@@ -58,7 +58,7 @@ public final class KeyspaceFile implements AutoCloseable {
     /** Fills empty databases from any RDB file, and returns its auxiliary fields. Keeps expired keys. */
     public static Function<String, @Nullable String> read(Path file, Databases databases, long nowMs)
             throws IOException {
-        try (SnapshotLoader loader = new SnapshotLoader(databases, true, nowMs);
+        try (SnapshotLoader loader = new SnapshotLoader(databases, true, nowMs).quarantiningIn(file);
                 InputStream stream = Files.newInputStream(file)) {
             RdbFileReader.read(stream, Files.size(file), databases.types(), loader);
             loader.finish();

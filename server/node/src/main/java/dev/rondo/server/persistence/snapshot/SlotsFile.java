@@ -7,6 +7,7 @@ import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.rdb.IntactFile;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -116,7 +117,9 @@ public final class SlotsFile {
         try (InputStream stream = Files.newInputStream(file)) {
             RdbFileReader.read(stream, Files.size(file), types, (key, value, expireAtMs) -> {});
         } catch (RdbFormatException | EOFException | NoSuchFileException e) {
-            throw new LoadException(e.toString());
+            if (!(e instanceof RdbFormatException) || IntactFile.of(file) == null) {
+                throw new LoadException(e.toString());
+            }
         }
     }
 
@@ -129,7 +132,7 @@ public final class SlotsFile {
     public static void read(Path file, Databases databases, List<Slot> slots, long nowMs) throws IOException {
         String changes;
         String notes;
-        try (SnapshotLoader loader = new SnapshotLoader(databases, true, nowMs);
+        try (SnapshotLoader loader = new SnapshotLoader(databases, true, nowMs).quarantiningIn(file);
                 InputStream stream = Files.newInputStream(file)) {
             RdbFileReader.read(stream, Files.size(file), databases.types(), loader);
             loader.finish();

@@ -1,15 +1,20 @@
 package dev.rondo.server.persistence.snapshot;
 
+import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.rdb.IntactFile;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,12 +25,15 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Fills the empty databases of a node from an RDB file. Can leave out keys that have expired.
  * One thread reads the file, and others add the keys to their slots.
  */
 public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotLoader.class);
     private static final int BATCH_KEYS = 500;
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
     private static final int MAX_WAITING = 4 * THREADS;
@@ -54,6 +62,8 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     private final Semaphore free = new Semaphore(MAX_WAITING);
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final ImportingSlots importing = new ImportingSlots();
+    private @Nullable Path file; // null if no value may be quarantined
+    private @Nullable IntactFile intact;
     private Database database;
     private List<Item> batch = new ArrayList<>(BATCH_KEYS);
 
@@ -68,6 +78,12 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
         this.databases = databases;
         this.nowMs = nowMs;
         this.database = new Database(databases.get(0), 0);
+    }
+
+    /** Names the file. If Rondo wrote it and it is intact, a value that can't be decoded is then quarantined. */
+    public SnapshotLoader quarantiningIn(Path path) {
+        file = path;
+        return this;
     }
 
     /** The code of the function libraries. */
@@ -120,6 +136,31 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
                     + databases.count() + " databases");
         }
         database = new Database(databases.get(number), number);
+    }
+
+    @Override
+    public @Nullable Object undecodable(RdbFileReader.EncodedKey key, long remainingBytes, Exception cause)
+            throws RdbFormatException {
+        if (file == null || !facts.containsKey(FileFormat.NAME)) {
+            return null;
+        }
+        try {
+            intact = intact == null ? IntactFile.of(file) : intact;
+            if (intact == null) {
+                return null;
+            }
+            intact.skipRest(key, remainingBytes);
+        } catch (IOException e) {
+            throw new RdbFormatException("the bytes can't be read: " + e.getMessage(), e);
+        }
+        log.error(
+                "The key {} of database {} in {} can't be decoded, and is quarantined. It needs a repair",
+                Ascii.quoted(key.name()),
+                database.number(),
+                file,
+                cause);
+        return new QuarantinedValue(
+                "its saved value can't be decoded: " + cause.getMessage(), QuarantinedValue.LastState.LOST);
     }
 
     @Override

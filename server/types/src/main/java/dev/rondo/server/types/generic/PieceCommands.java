@@ -109,8 +109,11 @@ public final class PieceCommands {
         call.propagate(PEXPIREAT, entry.name(), Ascii.decimal(expireAtMs));
     }
 
+    /** Lets no field expire first. A replica may have another value in the key, and then can't replay that. */
     private static void discard(Call call, byte[] key) {
-        if (call.remove(call.slotOf(key), key)) {
+        Entry entry = call.slotOf(key).find(call.database().keyOf(key));
+        if (entry != null) {
+            call.remove(entry);
             call.propagate(KeyExpiry.DEL, key);
         }
     }

@@ -125,7 +125,7 @@ final class HashCodec implements ValueCodec<HashValue> {
         byte[] field = in.readStringBytes();
         byte[] value = in.readStringBytes();
         long atMs = in.readLittleEndian(Long.BYTES);
-        put(hash, field, value, atMs == NEVER ? 0 : Math.min(atMs, HashValue.MAX_EXPIRY_MS));
+        put(hash, field, value, atMs == NEVER ? 0 : atMs);
     }
 
     /** Reads a listpack in which fields, values and expiry times alternate. */
@@ -155,7 +155,7 @@ final class HashCodec implements ValueCodec<HashValue> {
             throw new RdbFormatException("negative time of a field");
         }
         if (expireAtMs > 0) {
-            hash.expireAt(field, expireAtMs);
+            hash.expireAt(field, Math.min(expireAtMs, HashValue.MAX_EXPIRY_MS));
         }
     }
 

@@ -155,8 +155,11 @@ final class StreamCodec implements ValueCodec<StreamValue> {
     }
 
     static void readPending(StreamGroup group, RdbReader in) throws RdbFormatException {
+        StreamId id = readId(in);
+        long deliveredAtMs = in.readLittleEndian(Long.BYTES);
+        long deliveries = in.readLength();
         check(
-                group.loadPending(readId(in), in.readLittleEndian(Long.BYTES), in.readLength()),
+                group.loadPending(id, deliveredAtMs, deliveries < 0 ? Long.MAX_VALUE : deliveries),
                 "pending entries out of order");
     }
 

@@ -309,12 +309,24 @@ final class StreamNode {
         pack.append(Ascii.decimal(ENTRY_HEAD + (same ? fields : 1L + 2L * fields)));
     }
 
-    /** Marks entries as deleted. They must not be deleted yet. */
+    /** Marks entries as deleted. They must be in their order, and not deleted yet. */
     void delete(int... entries) {
-        for (int at : entries) { // the flags stay one byte, so no other element moves
-            pack.replace(at, Ascii.decimal(flags(at) | DELETED));
+        for (int i = entries.length - 1; i >= 0; i--) { // restored flags can shrink, and move what follows them
+            pack.replace(entries[i], Ascii.decimal(flags(entries[i]) | DELETED));
         }
         count(-entries.length, entries.length);
+    }
+
+    /** Removes the deleted entries at the end that are above an id. Returns false if no entry is left. */
+    boolean cutDeletedAfter(StreamId highest) {
+        for (int at = last(); at != NONE; at = last()) {
+            if (!isDeleted(at) || compare(at, highest) <= 0) {
+                return true;
+            }
+            pack.remove(at, (int) pack.toLong(pack.last()) + 1);
+            count(0, -1);
+        }
+        return false;
     }
 
     private void count(int moreLive, int moreDeleted) {

@@ -118,7 +118,11 @@ public final class StreamValue extends Value {
         return entriesAdded;
     }
 
+    /** Forgets deleted entries above the id, because the next entry could otherwise follow a higher one. */
     public void lastId(StreamId id) {
+        while (nodes.count() > 0 && !nodes.get(nodes.count() - 1).cutDeletedAfter(id)) {
+            nodes.remove(nodes.count() - 1);
+        }
         if (id.isBefore(lastId)) {
             groups().forEach(StreamGroup::refillClaimQueue);
         }

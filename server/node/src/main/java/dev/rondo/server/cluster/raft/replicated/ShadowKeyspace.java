@@ -14,6 +14,8 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.rdb.RdbReader;
+import dev.rondo.server.rdb.ValueSkipper;
 import dev.rondo.server.replication.digest.SlotDigest;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
@@ -44,6 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class ShadowKeyspace {
     private static final int MAX_SHOWN_CHARS = 1000;
     private static final long REPLAY_DELAY_MS = 3_600_000;
+    private static final int FOOTER_BYTES = DumpPayload.footer(0, 0).length;
     private static final int ONE_RELOAD_IN = 8;
 
     /** On average, a record causes the comparison of so many bytes of other keys. */
@@ -180,7 +183,11 @@ public final class ShadowKeyspace {
                 Entry replayed = copy.find(key);
                 if (replayed != null) {
                     Object value = requireNonNull(original.find(key)).value();
-                    Object loaded = DumpPayload.parse(DumpPayload.of(value), server.types());
+                    byte[] payload = DumpPayload.of(value);
+                    Object loaded = DumpPayload.parse(payload, server.types());
+                    RdbReader skipped = new RdbReader(payload, 0, payload.length - FOOTER_BYTES);
+                    new ValueSkipper(skipped).skip(skipped.readByte());
+                    check(skipped.remaining() == 0, "a reader could not skip the key " + Ascii.string(key));
                     long hash = SlotDigest.hashOf(replayed.value());
                     check(SlotDigest.hashOf(loaded) == hash, "the RDB format changes the key " + Ascii.string(key));
                     if (hash % ONE_RELOAD_IN == 0) {

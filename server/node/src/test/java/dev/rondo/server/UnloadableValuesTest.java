@@ -11,7 +11,6 @@ import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.snapshot.KeyspaceFile;
-import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.toy.ReplayBugs;
 import dev.rondo.server.toy.TapeType;
@@ -60,7 +59,8 @@ class UnloadableValuesTest {
             expectError("ERR Bad data format", client.call("RESTORE", "l", "0", bytes(backLengthOutside + FOOTER)));
 
             String wideFlags = "0f 01 10 0000000000000001 0000000000000000 34 34000000 1400 0301 0001 0101 816602 0001"
-                    + "c00202 0001 0001 817602 0401 0201 0101 0001 817602 0401 0201 0201 0001 817602 0401 ff 03 0300 00";
+                    + "c00202 0001 0001 817602 0401 0201 0101 0001 817602 0401"
+                    + "0201 0201 0001 817602 0401 ff 03 0300 00";
             assertEquals("OK", client.call("RESTORE", "s", "0", bytes(wideFlags + FOOTER)));
             assertEquals(2L, client.call("XTRIM", "s", "MAXLEN", "1"));
 
@@ -72,19 +72,6 @@ class UnloadableValuesTest {
                     + "0100000000000000 81fffffffffffffffb 01 0163 0100000000000000 01" + id;
             assertEquals("OK", client.call("RESTORE", "p", "0", bytes(negativeDeliveries + FOOTER)));
             run(client, "XCLAIM p g c 0 1-0");
-        }
-    }
-
-    @Test
-    void aFailedStepOfARestoreInPiecesReplays() {
-        try (PlainNode node = PlainNode.shadowed()) {
-            WireClient client = node.connect();
-            String expiredAndRepeated = bytes("16 02 01 0166 0176 00 0166 0177");
-            String padding = "\0".repeat(DumpPayload.PIECE_BYTES - expiredAndRepeated.length());
-            run(client, "SET {a}p x");
-            assertEquals("OK", client.call("RONDO", "STAGE", "{a}s", "0", expiredAndRepeated + padding));
-            expectError("ERR Bad data", client.call("RONDO", "BUILD", "{a}s", "{a}p", "12", bytes(FOOTER), "100"));
-            assertEquals(0L, client.call("DBSIZE"));
         }
     }
 

@@ -105,6 +105,12 @@ public final class RondoNodes {
         return java(flags);
     }
 
+    /** Like {@link #commandLineAsUsersDo(String)}, without C2, and with a Raft election timeout of three seconds. */
+    public static List<String> commandLineWithSlowElections(String heap) {
+        String options = String.join(" ", "-Xmx" + heap, WITHOUT_C2, SLOW_ELECTIONS);
+        return List.of("env", javaOptions(options), launcher(), "server");
+    }
+
     /** Starts a node that runs any program. The arguments of the node follow {@code commandLine}. */
     static ServerProcess launch(List<String> commandLine, int port, List<Integer> otherBusPorts, String... directives) {
         return prepare(commandLine, port, otherBusPorts, directives)

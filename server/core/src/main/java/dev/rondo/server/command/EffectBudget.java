@@ -74,10 +74,12 @@ final class EffectBudget {
             throw refusal("a transaction can write up to " + 2 * mostBytes
                     + " bytes to the log. This command has changed nothing.");
         }
-        // Effects share their arrays with the request and the keys, but are copied when they are encoded.
-        if (announcedBytes > MemoryBudget.UNRESERVED_BYTES
+        // The gates have admitted the requests, alone or as a transaction. Those of a script have passed none.
+        long uncheckedBytes = call.isInScript() ? totalBytes : announcedBytes == 0 ? 0 : usedBytes + announcedBytes;
+        if (uncheckedBytes > MemoryBudget.UNRESERVED_BYTES
                 && !call.mustObey()
-                && 2 * totalBytes > call.databases().memory().clientLimitBytes()) {
+                && totalBytes > call.databases().memory().maxEffectBytes()) {
+            call.stats().oversizedWrites++;
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }

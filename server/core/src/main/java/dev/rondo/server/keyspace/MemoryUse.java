@@ -26,6 +26,11 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 public final class MemoryUse implements MemoryBudget {
+    /** The buffer of a record can have twice its size. */
+    private static final int COPIES_IN_STREAM = 2;
+    /** That buffer, the record, its entry, the buffer of the WAL, and a packet for each follower. */
+    private static final int COPIES_IN_LOG = 8;
+
     /** Who evicts when this node is above its limit. */
     public enum Evictors {
         /** This node has no replicas. It evicts at once. */
@@ -86,6 +91,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long logBytes;
     private volatile EvictionRules rules = EvictionRules.NONE;
     private volatile long heapBytes = Long.MAX_VALUE;
+    private volatile boolean isLogged;
     private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
     private long exceededNs; // guarded by this
 
@@ -440,6 +446,23 @@ public final class MemoryUse implements MemoryBudget {
     /** The size of the largest write that a renewed allowance would cover. */
     public long maxWriteBytes() {
         return maxWriteBytes;
+    }
+
+    /** Tells that effects go through a Raft log. Must be called before the first write. */
+    public void markLogged() {
+        isLogged = true;
+    }
+
+    /** Whether {@link #maxEffectBytes} also limits an effect that is only its request. */
+    public boolean isLogged() {
+        return isLogged;
+    }
+
+    /** The size of the largest commit that this node and its replicas have room to encode, send and decode now. */
+    public long maxEffectBytes() {
+        int copies = isLogged ? COPIES_IN_LOG : COPIES_IN_STREAM;
+        long ofReplicas = isLogged ? maxWriteBytes / 3 * 2 : maxWriteBytes; // with three nodes, a sixth of their room
+        return Math.max(headroomBytes / copies, Math.min(clientLimitBytes() / copies, ofReplicas));
     }
 
     /** Whether this node and its replicas can store {@code bytes} more for a request that was admitted. */

@@ -354,6 +354,9 @@ final class NodeAssembly {
             throws StartException {
         CommitMode commitMode = hooks.commits().apply(commitMode(databases));
         databases.maxRequestBytes(commitMode.maxRequestBytes());
+        if (commitMode.maxRequestBytes() != Long.MAX_VALUE) {
+            databases.memory().markLogged();
+        }
         List<CommandSpec> commands = commands(parts);
         CommandTable table = new CommandTable(commands, config.renames().of(commands));
         AccessControl access = new AccessControl(users, table, config);

@@ -237,8 +237,10 @@ final class Admission {
             return "ERR In this commit mode, a write or a transaction can have up to " + most
                     + " bytes. Nothing was changed.";
         }
-        boolean isLarge = bytes > MemoryBudget.UNRESERVED_BYTES && spec.is(Flag.DENYOOM);
-        return isLarge && !memory.isAllowed(bytes) ? Errors.OUT_OF_MEMORY : null;
+        boolean lacksRoom = bytes > MemoryBudget.UNRESERVED_BYTES
+                && (spec.is(Flag.DENYOOM) && !memory.isAllowed(bytes)
+                        || memory.isLogged() && bytes > memory.maxEffectBytes());
+        return lacksRoom ? Errors.OUT_OF_MEMORY : null;
     }
 
     // ---- all gates together ----

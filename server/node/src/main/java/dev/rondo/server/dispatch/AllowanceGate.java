@@ -49,7 +49,7 @@ final class AllowanceGate {
      */
     boolean holdsBack(Client client, byte[][] arguments) {
         long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
-        long missingBytes = Math.max(0, bytes - memory.maxWriteBytes());
+        long missingBytes = Math.max(0, bytes - maxAtOnceBytes());
         boolean fitsShare = missingBytes == 0;
         long evictableBytes = memory.servedBytes() / MAX_EVICTED_DIVISOR;
         boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * missingBytes <= evictableBytes;
@@ -72,9 +72,14 @@ final class AllowanceGate {
         return true;
     }
 
+    private long maxAtOnceBytes() {
+        long grantedBytes = memory.maxWriteBytes();
+        return memory.isLogged() ? Math.min(grantedBytes, memory.maxEffectBytes()) : grantedBytes;
+    }
+
     /** A large value may never fit into a share. */
     private long maxWaitNs(long bytes) {
-        boolean willFit = bytes <= Math.max(memory.maxWriteBytes(), MemoryBudget.UNRESERVED_BYTES);
+        boolean willFit = bytes <= Math.max(maxAtOnceBytes(), MemoryBudget.UNRESERVED_BYTES);
         return willFit && memory.isCache() ? MAX_WAIT_OF_CACHE_NS : MAX_WAIT_NS;
     }
 }

@@ -10,6 +10,7 @@ import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeyWaiter;
@@ -18,6 +19,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -71,6 +73,8 @@ final class KeyWaits {
     private final @Nullable CommitLedger ledger;
     private final ReplyWriter reply = ReplyWriter.referring(1024);
     private final SlotLocks locks = new SlotLocks();
+    /** The size of the writing requests that the present change has woken. No gate can hold them back. */
+    private long wokenBytes;
 
     KeyWaits(LateAnswer lateAnswer, Node node, Call call, Admission admission, @Nullable CommitLedger ledger) {
         this.lateAnswer = lateAnswer;
@@ -215,6 +219,7 @@ final class KeyWaits {
     private void serveAll(List<Slot> locked, long nowMs) {
         List<Slot> borrowed = new ArrayList<>(0);
         List<Runnable> postponed = new ArrayList<>(0);
+        wokenBytes = 0;
         ServingOrder order = new ServingOrder(locked, borrowed);
         try {
             for (Slot slot = order.next(); slot != null; slot = order.next()) {
@@ -373,7 +378,11 @@ final class KeyWaits {
     /** Checks again what may have changed during the wait: the permissions of the client's user, and free memory. */
     private void checkAgain(BlockedClient blocked, long nowMs) {
         String refusal = node.access().refusal(blocked.client(), blocked.spec(), blocked.arguments(), nowMs);
-        if (refusal == null && blocked.spec().is(Flag.DENYOOM) && admission.isOutOfMemory()) {
+        wokenBytes += blocked.spec().is(Flag.WRITE) ? Effects.sizeBytes(blocked.arguments()) : 0;
+        boolean overflows = wokenBytes > MemoryBudget.UNRESERVED_BYTES
+                && blocked.spec().is(Flag.WRITE)
+                && wokenBytes > node.databases().memory().maxEffectBytes();
+        if (refusal == null && (overflows || blocked.spec().is(Flag.DENYOOM) && admission.isOutOfMemory())) {
             refusal = Errors.OUT_OF_MEMORY;
         }
         if (refusal != null) {

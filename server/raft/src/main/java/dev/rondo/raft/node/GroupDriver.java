@@ -152,6 +152,9 @@ final class GroupDriver {
                     + " Writes that only the absent voters have may be lost");
         }
         if (group.isSteppingDown()) {
+            if (!wasBlocked && group.members().voters().contains(group.self())) {
+                log.info("Group {}: this node stops leading, because no majority has answered in time", number);
+            }
             stopServing(); // its records still get into the log, so they count if it is elected again
         }
         if (node.options().isLogOnDisk() && applier.isLoaded()) {

@@ -107,6 +107,9 @@ public final class Import {
             err.println("rondo: " + e.getMessage());
         } catch (JedisException e) {
             err.println("rondo: " + Remote.reason(e));
+            if (TargetWriter.isTemporary(e)) {
+                err.println("The import may be incomplete. If it has copied keys, run it again with --force.");
+            }
         } finally {
             end.with(1); // unless there is a code already. Without one, the process would never end
         }

@@ -109,11 +109,8 @@ public final class PieceCommands {
         call.propagate(PEXPIREAT, entry.name(), Ascii.decimal(expireAtMs));
     }
 
-    /** Lets no field expire first. A replica may have another value in the key, and then can't replay that. */
     private static void discard(Call call, byte[] key) {
-        Entry entry = call.slotOf(key).find(call.database().keyOf(key));
-        if (entry != null) {
-            call.remove(entry);
+        if (call.remove(call.slotOf(key), key)) {
             call.propagate(KeyExpiry.DEL, key);
         }
     }

@@ -91,6 +91,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long logBytes;
     private volatile EvictionRules rules = EvictionRules.NONE;
     private volatile long heapBytes = Long.MAX_VALUE;
+    private volatile boolean isHeapUnconfirmed;
     private volatile boolean isLogged;
     private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
     private long exceededNs; // guarded by this
@@ -322,6 +323,16 @@ public final class MemoryUse implements MemoryBudget {
     /** Whether the heap is full, regardless of the configured limit. */
     public boolean isHeapFull() {
         return isAbove(heapBytes);
+    }
+
+    /** Sets whether the last measurements of the heap may have counted much garbage. */
+    public void markHeapUnconfirmed(boolean yes) {
+        isHeapUnconfirmed = yes;
+    }
+
+    /** Whether the heap counts as full, but the next measurement will probably find room. */
+    public boolean awaitsMeasurement() {
+        return isHeapUnconfirmed && isHeapFull();
     }
 
     /** Whether the heap is full, and not merely until the next evictions of a cache. */

@@ -99,7 +99,7 @@ final class Admission {
 
     /** See {@link AllowanceGate#holdsBack}. */
     boolean awaitsAllowance(Client client, CommandSpec spec, byte[][] arguments) {
-        return AllowanceGate.needsMemory(client, spec) && allowance.holdsBack(client, arguments);
+        return allowance.holdsBack(client, spec, arguments);
     }
 
     /** Whether memory was exhausted for the present request, here or on a replica, also after any eviction. */

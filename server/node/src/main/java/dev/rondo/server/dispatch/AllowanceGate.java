@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lets a write wait for the next {@linkplain MemoryUse#allowGrowthTo allowance}, if that can cover it. So a client that
- * writes faster than the replicas grant memory is slowed down, and gets OOM only if there is no room. Confined to one
- * event loop.
+ * writes faster than the replicas grant memory is slowed down, and gets OOM only if there is no room. In the same
+ * way, all writes {@linkplain MemoryUse#awaitsMeasurement wait for a measurement} of the heap. Confined to one event
+ * loop.
  */
 final class AllowanceGate {
     /** After this time, the client's writes are refused at once, until one of them fits again. */
@@ -47,7 +48,20 @@ final class AllowanceGate {
      *
      * @return whether the client is suspended, and the request will pass all gates again
      */
-    boolean holdsBack(Client client, byte[][] arguments) {
+    boolean holdsBack(Client client, CommandSpec spec, byte[][] arguments) {
+        boolean needsMemory = needsMemory(client, spec);
+        boolean waits = (needsMemory || spec.is(Flag.WRITE)) && memory.awaitsMeasurement() && !memory.mayEvict()
+                || needsMemory && awaitsAllowance(client, arguments);
+        if (waits) {
+            Connection connection = client.connection();
+            Future<?> retry =
+                    connection.loop().schedule(() -> connection.retry(arguments), RETRY_MS, TimeUnit.MILLISECONDS);
+            connection.suspend(() -> retry.cancel(false));
+        }
+        return waits;
+    }
+
+    private boolean awaitsAllowance(Client client, byte[][] arguments) {
         long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
         long missingBytes = Math.max(0, bytes - maxAtOnceBytes());
         boolean fitsShare = missingBytes == 0;
@@ -65,10 +79,6 @@ final class AllowanceGate {
         } else if (nowNs - client.lacksAllowanceSinceNs() > maxWaitNs(bytes) || memory.isFull()) {
             return false;
         }
-        Connection connection = client.connection();
-        Future<?> retry =
-                connection.loop().schedule(() -> connection.retry(arguments), RETRY_MS, TimeUnit.MILLISECONDS);
-        connection.suspend(() -> retry.cancel(false));
         return true;
     }
 

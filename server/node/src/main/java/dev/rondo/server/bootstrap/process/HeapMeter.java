@@ -47,6 +47,9 @@ public final class HeapMeter implements AutoCloseable {
     /** The first time comes sooner if the surplus is large. A huge value is such a surplus, but only while it loads. */
     static final long CONFIRM_NS = TimeUnit.SECONDS.toNanos(2);
 
+    /** For so long, writes wait instead of being refused if only a large surplus makes the heap full. */
+    static final long DOUBT_NS = 4 * CONFIRM_NS;
+
     /** The names that different collectors give to a collection of all objects. */
     private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
 
@@ -62,6 +65,7 @@ public final class HeapMeter implements AutoCloseable {
     private boolean hasAsked; // for a collection, since the heap became full; guarded by this
     private final NotificationListener listener =
             (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
+    private long hadRoomAtNs = System.nanoTime();
     private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
 
     /** Measures nothing before {@link #start}. */
@@ -132,7 +136,7 @@ public final class HeapMeter implements AutoCloseable {
         long dataBytes = memory.dataBytes();
         boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
         hasAsked &= memory.isHeapFull();
-        long pauseNs = !hasAsked && minSurplus() > 2 * assumedSurplus() ? CONFIRM_NS : REMEASURE_NS;
+        long pauseNs = !hasAsked && isSurplusLarge() ? CONFIRM_NS : REMEASURE_NS;
         if (measuredWithBytes - dataBytes > Math.max(dataBytes, assumedSurplus())) {
             Arrays.fill(surplus, assumedSurplus());
             measuredWithBytes = 0;
@@ -147,10 +151,15 @@ public final class HeapMeter implements AutoCloseable {
 
     /** Updates the limit. Must be called several times a second, after the memory accounting is updated. */
     public void tick() {
-        long nowNs = System.nanoTime();
+        tick(System.nanoTime());
+    }
+
+    void tick(long nowNs) {
         forgetOutdated(nowNs);
         // G1 may measure nothing before the heap is full, so the Raft logs count at once.
         long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
+        hadRoomAtNs = memory.isHeapFull() ? hadRoomAtNs : nowNs;
+        memory.markHeapUnconfirmed(isSurplusLarge() && nowNs - hadRoomAtNs < DOUBT_NS);
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
         memory.nominalHeapBytes((long) (heapBytes * MOST_USED) - assumedSurplus());
         memory.headroomBytes((long) (heapBytes * HEADROOM));
@@ -165,7 +174,15 @@ public final class HeapMeter implements AutoCloseable {
         }
     }
 
+    /** A concurrent collection also leaves all the garbage that fast writes have made meanwhile. */
+    private boolean isSurplusLarge() {
+        return minSurplus() > 2 * assumedSurplus();
+    }
+
     private boolean isHeapTheLimit() {
+        if (memory.awaitsMeasurement()) {
+            return false;
+        }
         return memory.isHeapFull() || memory.rules().maxBytes() == 0 && memory.isOver() && !memory.isCache();
     }
 

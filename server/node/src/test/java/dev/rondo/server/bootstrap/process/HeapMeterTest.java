@@ -204,4 +204,19 @@ class HeapMeterTest {
         meter.forgetOutdated(System.nanoTime() + 3 * HeapMeter.CONFIRM_NS);
         assertFalse(memory.takePurgeRequest());
     }
+
+    @Test
+    void writesWaitForAWhileIfOnlyALargeSurplusFillsTheHeap() {
+        hold(30);
+        for (int i = 0; i < 3; i++) {
+            meter.collected(90 * MB, () -> 90 * MB);
+        }
+        long nowNs = System.nanoTime();
+        meter.tick(nowNs);
+        assertTrue(memory.awaitsMeasurement());
+
+        meter.tick(nowNs + HeapMeter.DOUBT_NS);
+        assertTrue(memory.isHeapFull());
+        assertFalse(memory.awaitsMeasurement());
+    }
 }

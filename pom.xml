@@ -424,7 +424,7 @@
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm} ${test.locale} @{test.agent} -Drondo.hash-seed=1</argLine>
             <forkCount>${test.forks}</forkCount>
-            <excludedGroups>${excluded.tags}</excludedGroups>
+            <excludedGroups>soak,${excluded.tags}</excludedGroups>
           </configuration>
         </plugin>
         <plugin>
@@ -610,6 +610,14 @@
       <build>
         <pluginManagement>
           <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <skipTests>false</skipTests>
+                <groups>soak</groups>
+                <excludedGroups>${excluded.tags}</excludedGroups>
+              </configuration>
+            </plugin>
             <plugin>
               <artifactId>maven-failsafe-plugin</artifactId>
               <executions>

@@ -26,11 +26,6 @@ import java.util.random.RandomGenerator;
  * </ul>
  */
 public final class MemoryUse implements MemoryBudget {
-    /** The buffer of a record can have twice its size. */
-    private static final int COPIES_IN_STREAM = 2;
-    /** That buffer, the record, its entry, the buffer of the WAL, and a packet for each follower. */
-    private static final int COPIES_IN_LOG = 8;
-
     /** Who evicts when this node is above its limit. */
     public enum Evictors {
         /** This node has no replicas. It evicts at once. */
@@ -92,7 +87,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile EvictionRules rules = EvictionRules.NONE;
     private volatile long heapBytes = Long.MAX_VALUE;
     private volatile boolean isHeapUnconfirmed;
-    private volatile boolean isLogged;
+    private volatile EffectCarrier carrier = EffectCarrier.FILE;
     private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
     private long exceededNs; // guarded by this
 
@@ -459,20 +454,20 @@ public final class MemoryUse implements MemoryBudget {
         return maxWriteBytes;
     }
 
-    /** Tells that effects go through a Raft log. Must be called before the first write. */
-    public void markLogged() {
-        isLogged = true;
+    /** Must be called before the first write. */
+    public void carrier(EffectCarrier ofNode) {
+        carrier = ofNode;
     }
 
     /** Whether {@link #maxEffectBytes} also limits an effect that is only its request. */
     public boolean isLogged() {
-        return isLogged;
+        return carrier == EffectCarrier.RAFT_LOG;
     }
 
     /** The size of the largest commit that this node and its replicas have room to encode, send and decode now. */
     public long maxEffectBytes() {
-        int copies = isLogged ? COPIES_IN_LOG : COPIES_IN_STREAM;
-        long ofReplicas = isLogged ? maxWriteBytes / 3 * 2 : maxWriteBytes; // with three nodes, a sixth of their room
+        int copies = carrier.copies;
+        long ofReplicas = isLogged() ? maxWriteBytes / 3 * 2 : maxWriteBytes; // with three nodes, a sixth of their room
         return Math.max(headroomBytes / copies, Math.min(clientLimitBytes() / copies, ofReplicas));
     }
 

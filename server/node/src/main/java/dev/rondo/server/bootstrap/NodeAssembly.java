@@ -71,6 +71,7 @@ import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.EffectCarrier;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
@@ -355,7 +356,9 @@ final class NodeAssembly {
         CommitMode commitMode = hooks.commits().apply(commitMode(databases));
         databases.maxRequestBytes(commitMode.maxRequestBytes());
         if (commitMode.maxRequestBytes() != Long.MAX_VALUE) {
-            databases.memory().markLogged();
+            databases.memory().carrier(EffectCarrier.RAFT_LOG);
+        } else if (databases.isSharded()) {
+            databases.memory().carrier(EffectCarrier.STREAM);
         }
         List<CommandSpec> commands = commands(parts);
         CommandTable table = new CommandTable(commands, config.renames().of(commands));

@@ -36,13 +36,9 @@ class EffectsOnSmallHeapsIT {
         }
     }
 
+    /** The transaction comes first. Only then has no earlier write used up the grants of the replicas. */
     private static void attack(ServerProcess primary, List<ServerProcess> all) {
         try (RespConnection client = primary.connect()) {
-            String script = "local s = string.rep('x', 1e6) for i = 1, 1000 do redis.call('SET', KEYS[1], s) end";
-            for (int i = 0; i < 3; i++) {
-                assertOutOfMemory(client.command("EVAL", script, "1", "{t}a"));
-            }
-
             client.command("RPUSH", "{t}list", "x".repeat(2 << 20));
             client.command("MULTI");
             for (int i = 0; i < 60; i++) {
@@ -51,6 +47,11 @@ class EffectsOnSmallHeapsIT {
             List<Reply> replies = client.command("EXEC").asList();
             assertEquals(1, replies.get(0).asLong());
             assertOutOfMemory(replies.get(59));
+
+            String script = "local s = string.rep('x', 1e6) for i = 1, 1000 do redis.call('SET', KEYS[1], s) end";
+            for (int i = 0; i < 3; i++) {
+                assertOutOfMemory(client.command("EVAL", script, "1", "{t}a"));
+            }
 
             for (int megabytes = 30; megabytes > 0; megabytes -= 3) {
                 Reply reply = client.command("SET", "{t}a", "x".repeat(megabytes << 20));

@@ -43,7 +43,7 @@ final class Progress {
         this.nextIndex = nextIndex;
         this.options = options;
         this.markIndex = nextIndex;
-        this.lagTicks = options.maxLagTicks() - options.stalledTicks(); // unknown, so it must be shown soon
+        this.lagTicks = (long) options.maxLagTicks() - options.stalledTicks(); // unknown, so it must be shown soon
     }
 
     /** The end of what the follower has on disk and shares with the leader, as far as known. */

@@ -4,7 +4,7 @@ package dev.rondo.server.keyspace;
 public enum EffectCarrier {
     /** At most the AOF of a single server. */
     FILE(2),
-    /** The buffer of a record while it doubles, and the queue of a replication stream. */
+    /** The effects, the buffer of their record, and its copies in the queues of the replication streams. */
     STREAM(4),
     /** That buffer, the record, its entry, the buffer of the WAL, and a packet for each follower. */
     RAFT_LOG(8);

@@ -22,6 +22,9 @@ public final class EffectsRecord {
     public static void write(RecordWriter record, Effects effects, long nowMs) {
         Slot slot = effects.slot();
         begin(record, RecordKind.EFFECTS, slot).number(nowMs).number(effects.size());
+        if (effects.size() > 1) {
+            record.expect(effects);
+        }
         for (int i = 0; i < effects.size(); i++) {
             byte[][] command = effects.command(i);
             record.number(slot.position().lastVersion() - effects.version(i)).number(command.length);

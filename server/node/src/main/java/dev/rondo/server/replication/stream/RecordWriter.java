@@ -1,5 +1,6 @@
 package dev.rondo.server.replication.stream;
 
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.rdb.RdbWriter;
@@ -57,6 +58,18 @@ public final class RecordWriter {
 
     public int size() {
         return size;
+    }
+
+    /** Makes room for effects at once. A buffer that doubles step by step needs up to three times their size. */
+    public void expect(Effects effects) {
+        long expected = 0;
+        for (int i = 0; i < effects.size(); i++) {
+            byte[][] command = effects.command(i);
+            expected += Effects.sizeBytes(command) + (command.length + 3L) * MAX_NUMBER_BYTES;
+        }
+        if (expected > KEPT_BYTES && expected < Integer.MAX_VALUE / 2) {
+            ensure((int) expected);
+        }
     }
 
     public RecordWriter put(byte value) {

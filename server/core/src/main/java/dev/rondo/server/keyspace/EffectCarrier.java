@@ -4,8 +4,8 @@ package dev.rondo.server.keyspace;
 public enum EffectCarrier {
     /** At most the AOF of a single server. */
     FILE(2),
-    /** The effects, the buffer of their record, and its copies in the queues of the replication streams. */
-    STREAM(4),
+    /** A replica collects the record in a growing buffer, decodes it, and stores its values. */
+    STREAM(8),
     /** That buffer, the record, its entry, the buffer of the WAL, and a packet for each follower. */
     RAFT_LOG(8);
 

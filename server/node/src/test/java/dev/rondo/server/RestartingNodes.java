@@ -84,6 +84,11 @@ final class RestartingNodes implements AutoCloseable {
         running.remove(number).close();
     }
 
+    /** Ends a node as a crash does. */
+    void kill(int number) {
+        running.remove(number).crash(0);
+    }
+
     RondoServer node(int number) {
         return running.get(number);
     }

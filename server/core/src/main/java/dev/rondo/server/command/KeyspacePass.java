@@ -28,6 +28,11 @@ public final class KeyspacePass {
         return changed.get(slot.index());
     }
 
+    /** Takes the slots that the command has changed out of a set. */
+    public void leaveOutChanged(BitSet slots) {
+        slots.andNot(changed);
+    }
+
     /** Whether the command has changed any slot. From then on, it can't be refused. */
     public boolean hasChanges() {
         return !changed.isEmpty();
@@ -38,6 +43,13 @@ public final class KeyspacePass {
         if (hasChanges()) {
             commits = ledger.handOver(first);
         }
+    }
+
+    /** Gives the commits away, if other nodes finish the command. Null if there are none. */
+    public CommitLedger.@Nullable PendingCommits takeCommits() {
+        CommitLedger.PendingCommits kept = commits;
+        commits = null;
+        return kept;
     }
 
     /** Gives the commits back when the command starts again. */

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,23 @@ public final class Keyspace {
     /** The database that owns the slots; 0 if all databases share them. */
     public int database() {
         return database;
+    }
+
+    /**
+     * Sets an action that gets the index of each slot that this node stops serving. It runs under the lock of the slot,
+     * before any thread can see the new role.
+     */
+    public void beforeSlotLeaves(IntConsumer action) {
+        contents.beforeLeaving = action;
+    }
+
+    /** The indexes of the slots that this node serves, as a new set. Takes no lock. */
+    public BitSet servedSlots() {
+        BitSet served = new BitSet(KeySlot.SLOTS);
+        for (Slot slot : slots) {
+            served.set(slot.index(), slot.isServed());
+        }
+        return served;
     }
 
     /** The types that keys can have. */

@@ -187,6 +187,9 @@ public final class Slot extends ReservableLock {
             publishSize();
         }
         boolean wasServed = isServed();
+        if (wasServed && newRole != Role.PRIMARY && newRole != Role.PARKED) {
+            contents.beforeLeaving.accept(index());
+        }
         role = newRole;
         if (isServed() != wasServed) {
             listeners.tellWatchers(key -> true); // only the primary sees every change in time

@@ -1,5 +1,7 @@
 package dev.rondo.server.keyspace;
 
+import java.util.function.IntConsumer;
+
 /**
  * Which slots of a keyspace have keys, expiries, deletions or tracked keys. The slots report this themselves.
  * Thread-safe.
@@ -11,6 +13,8 @@ public final class SlotIndexes {
     final SlotSet tracked = new SlotSet();
     final SlotSet occupied = new SlotSet();
     final KeyCounts tally = new KeyCounts();
+    /** See {@link Keyspace#beforeSlotLeaves}. */
+    volatile IntConsumer beforeLeaving = index -> {};
 
     /** For each slot in {@link #expiries}: a search is useless until this Unix time in milliseconds. */
     private final long[] earliestExpiryMs = new long[KeySlot.SLOTS];

@@ -12,6 +12,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.Replayer;
@@ -68,6 +69,9 @@ record ClusterJoin(
             raft.start();
         }
         state.catchUp();
+        if (config.form() == Form.SHARDED) {
+            cluster.exchangeClaims();
+        }
     }
 
     /** Must be called when the node serves clients. */

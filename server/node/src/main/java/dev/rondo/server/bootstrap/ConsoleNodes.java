@@ -4,7 +4,6 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.bootstrap.directives.ConfiguredTls;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
 import dev.rondo.server.net.Endpoint;
@@ -78,10 +77,5 @@ final class ConsoleNodes implements Nodes {
     public boolean demandCertificates() {
         return config.get(Config.TLS_CLUSTER)
                 && config.get(Config.TLS_AUTH_CLIENTS).equals("yes");
-    }
-
-    @Override
-    public boolean relayClients() {
-        return config.form() == Form.REPLICATED;
     }
 }

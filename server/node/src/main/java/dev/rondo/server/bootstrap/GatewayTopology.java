@@ -7,6 +7,7 @@ import dev.rondo.server.gateway.Topology;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,26 @@ record GatewayTopology(ClusterService cluster) implements Topology {
     @Override
     public Collection<Member> knownMembers() {
         return cluster.known();
+    }
+
+    @Override
+    public void noteClient() {
+        cluster.claims().noteClient();
+    }
+
+    @Override
+    public boolean hasFormerSlots() {
+        return cluster.formerSlots().count() > 0;
+    }
+
+    @Override
+    public BitSet servedAndFormerSlots() {
+        return cluster.formerSlots().withServed();
+    }
+
+    @Override
+    public boolean lacksSlots() {
+        return cluster.formerSlots().timeoutNs() > 0 && cluster.clientRouting().lacksSlots();
     }
 
     @Override

@@ -104,6 +104,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -388,7 +389,10 @@ final class NodeAssembly {
     }
 
     private RequestHandler newHandler() {
-        return groupPorts == null ? new Dispatcher(node()) : groupPorts.newHandler(node());
+        if (groupPorts != null) {
+            return groupPorts.newHandler(node());
+        }
+        return gateway == null ? new Dispatcher(node()) : gateway.newClusterHandler();
     }
 
     private Console newConsole(ConfiguredTls tls, Users users, StartupCleanup rollback) {
@@ -570,6 +574,7 @@ final class NodeAssembly {
     private void connectSlots(ClusterService of, Info info) {
         Clients clients = node().clients();
         of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
+        of.keepClientsOfFormerSlots(() -> TimeUnit.SECONDS.toNanos(config.get(Config.FORMER_SLOTS_TIMEOUT)), broker);
         of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
         new ClusterInfo(
                         of,
@@ -714,7 +719,6 @@ final class NodeAssembly {
 
     /** Called, under the slot's lock, when this node no longer serves the slot. */
     private void slotLeft(Slot slot) {
-        broker.dropShardSubscribers(slot.index());
         node().observers().load().left(slot);
     }
 

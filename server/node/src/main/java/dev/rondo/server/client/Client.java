@@ -400,7 +400,7 @@ public final class Client implements Caller, Receiver {
         isAtReplicaPort = true;
     }
 
-    /** Whether the client talks to this node of a replicated server, and not to the primary (RONDO LOCAL). */
+    /** Whether the client wants only the answers of this node, and none from a primary elsewhere (RONDO LOCAL). */
     public boolean isLocal() {
         return isLocal;
     }

@@ -16,8 +16,10 @@ import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ClientRouting;
 import dev.rondo.server.cluster.routing.ClusterOwnership;
+import dev.rondo.server.cluster.routing.FormerSlots;
 import dev.rondo.server.cluster.routing.MaintenanceNotifications;
 import dev.rondo.server.cluster.routing.SlotAuthority;
+import dev.rondo.server.cluster.routing.SlotClaims;
 import dev.rondo.server.cluster.table.AwayMembers;
 import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.cluster.table.MemoryReporter;
@@ -36,6 +38,8 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.state.ReplicationListener;
@@ -47,19 +51,23 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,6 +81,8 @@ import org.slf4j.LoggerFactory;
 public final class ClusterService implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ClusterService.class);
     private static final long RETRY_MS = 500;
+    private static final int CLAIM_ATTEMPTS = 50;
+    private static final long CLAIM_ATTEMPT_MS = 20;
     private static final long FORGET_PERIOD_MS = 1000;
     private static final long MEMORY_PERIOD_MS = 1000;
     /** How often a node looks for slots that have moved. */
@@ -107,6 +117,8 @@ public final class ClusterService implements AutoCloseable {
     private final TombstoneBudget tombstoneBudget;
     private final ClientRouting clientRouting;
     private final ClusterOwnership ownership;
+    private final FormerSlots formerSlots;
+    private final SlotClaims claims;
     private final AwayMembers awayMembers;
     private final ServingLease lease = new ServingLease();
     private final CompletableFuture<LeaseRenewal> leaseRenewal = new CompletableFuture<>();
@@ -116,6 +128,8 @@ public final class ClusterService implements AutoCloseable {
     private volatile Runnable renewAllowances = () -> {};
     private volatile Runnable awaitDisk = () -> {};
     private volatile Runnable notices = () -> {};
+    private volatile LongSupplier formerSlotsTimeoutNs = () -> 0;
+    private volatile Broker broker = new Broker(Relay.NONE);
     private volatile Consumer<ClusterSettings> settings = values -> {};
 
     /**
@@ -142,7 +156,7 @@ public final class ClusterService implements AutoCloseable {
         this.self = self;
         this.upgrade = new ClusterUpgrade(versionStore, task -> tasks.after(0, task));
         this.transport = new Transport(Identity.of(self), this::transportAddress);
-        this.directMessages = new DirectMessages(transport, this::authority);
+        this.directMessages = new DirectMessages(transport, this::authority, this::claims);
         this.keyspace = keyspace;
         this.tombstoneBudget = tombstoneBudget;
         this.awayMembers = new AwayMembers(tombstoneBudget);
@@ -172,8 +186,20 @@ public final class ClusterService implements AutoCloseable {
                 System::nanoTime);
         this.authority = new PlannerAuthority(
                 self.id(), replication, roles, awayMembers, clientRouting, this::table, this::publishAndKeep);
-        this.ownership =
-                new ClusterOwnership(self, this::table, replication.states(), clientRouting, this::authority, lease);
+        this.formerSlots = new FormerSlots(keyspace, System::nanoTime, () -> formerSlotsTimeoutNs.getAsLong());
+        keyspace.beforeSlotLeaves(formerSlots::leaves);
+        this.claims = new SlotClaims(
+                self, formerSlots, this::claimedSlots, this::reachable, directMessages::toClaims, System::nanoTime);
+        this.ownership = new ClusterOwnership(
+                self,
+                this::table,
+                replication.states(),
+                clientRouting,
+                formerSlots,
+                slot -> broker.hasShardSubscribers(slot),
+                this::isLeaving,
+                this::authority,
+                lease);
         this.allowances = new WriteAllowances(self, keyspace, directMessages::toAllowances, System::nanoTime);
         directMessages.whenToldByAllowances(allowances::received);
     }
@@ -218,6 +244,45 @@ public final class ClusterService implements AutoCloseable {
     public void announceMovesTo(BooleanSupplier isHeard, BiConsumer<byte[], byte[]> audience, Clock clock) {
         notices = new MaintenanceNotifications(
                 self, keyspace, this::table, clientRouting::servedBy, clock, isHeard, audience)::look;
+    }
+
+    /**
+     * Lets clients depend on this node for slots that have left it. Must be called before {@link #join}.
+     *
+     * @param timeoutNs see {@link FormerSlots}
+     * @param subscriptions has the subscribers of this node
+     */
+    public void keepClientsOfFormerSlots(LongSupplier timeoutNs, Broker subscriptions) {
+        formerSlotsTimeoutNs = timeoutNs;
+        broker = subscriptions;
+    }
+
+    Broker broker() {
+        return broker;
+    }
+
+    /**
+     * Begins to exchange {@link SlotClaims} with the other nodes. Waits until they have told this node what its address
+     * has claimed before, but at most a second. Must be called after {@link #join}, before clients are served.
+     */
+    public void exchangeClaims() throws InterruptedException {
+        claims.tick();
+        for (int i = 0; i < CLAIM_ATTEMPTS && !claims.isAnswered(); i++) {
+            TimeUnit.MILLISECONDS.sleep(CLAIM_ATTEMPT_MS);
+            claims.tick();
+        }
+        tasks.repeat(claims::tick, RETRY_MS);
+    }
+
+    /** Whether this node hands everything over, and will not return. */
+    boolean isLeaving() {
+        return bus().table().state(self.id()) == MemberState.LEAVING;
+    }
+
+    private BitSet claimedSlots() {
+        BitSet slots = formerSlots.withServed();
+        IntStream.range(0, SlotTable.SLOTS).filter(broker::hasShardSubscribers).forEach(slots::set);
+        return slots;
     }
 
     /** Announces what moves, and what has moved since the last time. */
@@ -492,6 +557,16 @@ public final class ClusterService implements AutoCloseable {
         return clientRouting;
     }
 
+    /** The slots that have left this node. */
+    public FormerSlots formerSlots() {
+        return formerSlots;
+    }
+
+    /** For which slots clients may depend on each node. */
+    public SlotClaims claims() {
+        return claims;
+    }
+
     // ---- messages ----
 
     private void receiveStream(Identity from, byte[] message, int length) {
@@ -513,12 +588,12 @@ public final class ClusterService implements AutoCloseable {
         }
     }
 
-    /** Sends a message published on a shard channel to the slot's other owners. */
+    /** Sends a message published on a shard channel to the slot's other owners, and to all that claim it. */
     public void publishToShard(int slot, byte[] channel, byte[] message) {
-        List<NodeId> others = table.owners(slot).stream()
-                .map(Member::id)
-                .filter(id -> !id.equals(self.id()))
-                .toList();
+        Set<NodeId> others = new HashSet<>();
+        table.owners(slot).forEach(owner -> others.add(owner.id()));
+        claims.addClaimants(slot, others);
+        others.remove(self.id());
         replication.publishToShard(others, slot, channel, message);
     }
 

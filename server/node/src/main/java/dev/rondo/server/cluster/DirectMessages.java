@@ -3,7 +3,9 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.routing.SlotAuthority;
+import dev.rondo.server.cluster.routing.SlotClaims;
 import dev.rondo.server.proto.AllowanceProtos.Report;
+import dev.rondo.server.proto.ClaimProtos.Claim;
 import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
@@ -13,8 +15,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
- * Carries messages between the {@link SlotAuthority authorities} of two nodes, and between their {@link
- * WriteAllowances}. The first byte of a message tells them apart. Thread-safe.
+ * Carries messages between the {@link SlotAuthority authorities} of two nodes, and between other parts of theirs, such
+ * as the {@link WriteAllowances}. The first byte of a message tells them apart. Thread-safe.
  */
 public final class DirectMessages {
     /** First byte of a message between authorities. */
@@ -23,13 +25,17 @@ public final class DirectMessages {
     private static final byte FOR_ALLOWANCES = 110;
     /** First byte of a message of the safety check. */
     private static final byte FOR_SAFETY = 113;
+    /** First byte of a claim of slots. */
+    private static final byte FOR_CLAIMS = 114;
 
     private final Transport transport;
     private final Supplier<SlotAuthority> authority;
+    private final Supplier<SlotClaims> claims;
     private volatile BiConsumer<NodeId, Report> allowances = (from, message) -> {};
     private volatile BiConsumer<NodeId, SafetyMessage> safety = (from, message) -> {};
 
-    DirectMessages(Transport transport, Supplier<SlotAuthority> authority) {
+    DirectMessages(Transport transport, Supplier<SlotAuthority> authority, Supplier<SlotClaims> claims) {
+        this.claims = claims;
         this.authority = authority;
         this.transport = transport;
         transport.receive(Purpose.CONTROL, this::received);
@@ -67,6 +73,11 @@ public final class DirectMessages {
         send(to, FOR_SAFETY, ByteBuffer.wrap(message.toByteArray()));
     }
 
+    /** Does not wait. The message may get lost. */
+    void toClaims(NodeId to, Claim message) {
+        send(to, FOR_CLAIMS, ByteBuffer.wrap(message.toByteArray()));
+    }
+
     private static ByteBuffer mark(byte first) {
         return ByteBuffer.wrap(new byte[] {first});
     }
@@ -80,6 +91,7 @@ public final class DirectMessages {
             case FOR_AUTHORITY -> authority.get().received(from.id(), message, 1, length - 1);
             case FOR_ALLOWANCES -> allowances.accept(from.id(), Report.parser().parseFrom(message, 1, length - 1));
             case FOR_SAFETY -> safety.accept(from.id(), SafetyMessage.parser().parseFrom(message, 1, length - 1));
+            case FOR_CLAIMS -> claims.get().received(from.id(), Claim.parser().parseFrom(message, 1, length - 1));
             default -> throw new IOException("unknown message " + message[0]);
         }
     }

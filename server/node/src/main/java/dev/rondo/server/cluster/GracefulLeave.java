@@ -3,7 +3,6 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -191,7 +190,8 @@ public final class GracefulLeave {
     }
 
     /**
-     * Waits until no client was redirected for a while. Does nothing if this node still serves slots.
+     * Waits until no client was redirected for a while. Does nothing if this node still serves slots. A node that
+     * leaves for good first ends the subscriptions to shard channels, so that their clients look for another node.
      *
      * @param hasClients whether clients are connected; they may not have asked since their slots have moved
      */
@@ -200,6 +200,9 @@ public final class GracefulLeave {
             return;
         }
         cluster.announceMoves();
+        if (cluster.isLeaving()) {
+            cluster.broker().dropShardSubscribers();
+        }
         long shortestNs = hasClients ? QUIET_NS : 0;
         long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
         long startNs = redirectTime.getAsLong();
@@ -243,10 +246,6 @@ public final class GracefulLeave {
     }
 
     private int served() {
-        int served = 0;
-        for (int i = 0; i < KeySlot.SLOTS; i++) {
-            served += keyspace.slot(i).isServed() ? 1 : 0;
-        }
-        return served;
+        return keyspace.servedSlots().cardinality();
     }
 }

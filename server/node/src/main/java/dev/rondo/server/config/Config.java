@@ -433,6 +433,9 @@ public final class Config {
     public static final Directive<Integer> REBALANCE_SLOTS = add(inTable("rebalance-slots", 1024, integer(1, 16_384)));
     /** Seconds that slots stay assigned to a stopped or failed node before other nodes replace it. */
     public static final Directive<Integer> AWAY_TIMEOUT = add(inTable("away-timeout", 300, integer(0, 604_800)));
+    /** Seconds that a node's SCAN, KEYS and flushes still cover a slot that has left it; 0 = only served slots. */
+    public static final Directive<Integer> FORMER_SLOTS_TIMEOUT =
+            add(live("former-slots-timeout", 600, integer(0, 604_800)));
     /** Bytes per second that a node sends in full syncs; 0 = as much as one thread sends in half of its time. */
     public static final Directive<Long> COPY_RATE = add(live("copy-rate", 0L, anyBytes()));
 

@@ -83,9 +83,7 @@ final class Logins {
 
     private Handshake asClient(NodeAddress node, List<byte[][]> login) {
         List<byte[][]> requests = new ArrayList<>(login);
-        if (nodes.relayClients()) {
-            requests.add(0, new byte[][] {RONDO, LOCAL});
-        }
+        requests.add(0, new byte[][] {RONDO, LOCAL});
         return new Handshake(node.endpoint(), requests);
     }
 }

@@ -12,7 +12,4 @@ public interface Nodes {
 
     /** Whether the nodes demand certificates from clients. The console then presents the certificate of its node. */
     boolean demandCertificates();
-
-    /** Whether the nodes pass their clients on to a primary, unless they get RONDO LOCAL. */
-    boolean relayClients();
 }

@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
+import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
@@ -352,7 +353,7 @@ final class Admission {
             return reject(client, spec, reply, storage.isLoading() ? Errors.LOADING : Errors.READ_ONLY_REPLICA);
         }
         boolean isPrimary = slot.isPrimary() && !seesOnlyReplicas(client);
-        if (!isPrimary && !mayUseCopy(client, use, slot)) {
+        if (!isPrimary && !mayUseCopy(client, use, slot) && !isSubscriptionHere(spec, slot)) {
             return redirect(client, slot, arguments, reply);
         }
         if (isInDoubt(client, arguments)) { // a replica that the others have excluded is outdated too
@@ -383,6 +384,21 @@ final class Admission {
                 && use.mayUseReplica(client)
                 && !ownership.isReplaced()
                 && (!client.isAtReplicaPort() || ownership.isFollowing(slot));
+    }
+
+    /** Clients subscribe again, and unsubscribe, where they have subscribed. Some of them ignore MOVED for that. */
+    private boolean isSubscriptionHere(CommandSpec spec, Slot slot) {
+        return spec.isOnShardChannels()
+                && spec.channelUse() != ChannelUse.PUBLISH
+                && ownership.hearsShardChannels(slot);
+    }
+
+    /**
+     * Whether a request for shard channels of several slots may run nevertheless. After a restart of this node, clients
+     * subscribe again with one request for all their channels.
+     */
+    boolean isResubscription(CommandSpec spec, List<Slot> slots) {
+        return spec.isOnShardChannels() && slots.stream().allMatch(ownership::takesSubscribersBack);
     }
 
     /** Answers a request that can't wait here, because those of other clients are behind it. The gateway repeats it. */

@@ -81,6 +81,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private final ScriptStarter scripts;
     private final RequestOrder order;
     private Detour detour = Detour.NONE;
+    private FormerSlotDetour formerSlots = FormerSlotDetour.NONE;
 
     public Dispatcher(Node node) {
         this(node, false);
@@ -116,9 +117,15 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         detour = newDetour;
     }
 
-    /** Writes the reply of a request that a {@link Detour} has suspended. */
+    /** Must be called before the first request. */
+    public void detourForFormerSlots(FormerSlotDetour newDetour) {
+        formerSlots = newDetour;
+    }
+
+    /** Writes the reply of a request that a detour has suspended. */
     public void answerDetoured(Client client, ReplyWriter reply, Consumer<ReplyWriter> answer) {
-        answerLate(client, reply, null, answer);
+        KeyspacePass pass = client.keyspacePass();
+        answerLate(client, reply, pass == null ? null : pass.takeCommits(), answer);
     }
 
     /** Returns the dispatcher of a client's event loop. */
@@ -572,7 +579,9 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         locks.clear();
         transactions.addSlots(locks, call.keyspace(), keys, spec, arguments);
         if (ownership.isCluster() && locks.count() > 1) {
-            if (!crossSlots.begin(client, spec, arguments, keys, reply)) {
+            if (admission.isResubscription(spec, locks.all())) {
+                runWithoutKeys(client, spec, arguments, reply);
+            } else if (!crossSlots.begin(client, spec, arguments, keys, reply)) {
                 execution.reject(client, spec, reply, Errors.CROSS_SLOT);
             }
             return;
@@ -591,9 +600,13 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         }
     }
 
-    /** Runs a command without keys. It starts again if it needs a slot that is parked or occupied by a script. */
+    /**
+     * Runs a command without keys. It starts again if it needs a slot that is parked or occupied by a script, or if it
+     * has missed a slot that has left meanwhile.
+     */
     private void runWithoutKeys(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         if (spec.isWholeKeyspace() && client.keyspacePass() == null) {
+            formerSlots.noteRequest(client, spec);
             client.keyspacePass(new KeyspacePass());
         }
         boolean needsLease = spec.is(Flag.WRITE) || spec.isWholeKeyspace() && client.headers() != null;
@@ -605,10 +618,17 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
                     || admission.admitFlush(client, spec, flushed, reply) != Verdict.RUNS) {
                 return;
             }
+            if (formerSlots.isNeeded(client, spec, arguments)) {
+                formerSlots.take(client, spec, arguments, reply);
+                return;
+            }
             try {
                 call.servedSlots().checkComplete();
                 execution.runAndCommit(spec, arguments, admission.admittedAtNs());
-                return;
+                if (reply.errorAt(start) != null || !formerSlots.isNeeded(client, spec, arguments)) {
+                    return;
+                }
+                reply.truncate(start);
             } catch (SlotParkedException e) {
                 reply.truncate(start);
                 if (admission.admitVacant(client, spec, e.slot(), arguments, reply) != Verdict.RUNS

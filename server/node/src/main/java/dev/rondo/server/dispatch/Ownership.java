@@ -26,6 +26,16 @@ public interface Ownership {
         return false;
     }
 
+    /** Whether this node has served the slot lately, and takes clients that subscribe to its shard channels again. */
+    default boolean takesSubscribersBack(Slot slot) {
+        return false;
+    }
+
+    /** Whether the messages on the shard channels of a slot reach this node, even if it has no copy of the slot. */
+    default boolean hearsShardChannels(Slot slot) {
+        return false;
+    }
+
     /**
      * Whether this node does not serve the slot yet, but is about to. The role of the slot will soon show this. Needs
      * no lock.

@@ -1,6 +1,5 @@
 package dev.rondo.server.gateway;
 
-import dev.rondo.server.keyspace.KeySlot;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,13 +17,15 @@ final class AllSlotsRequest {
     private final byte[][] arguments;
     private final ReplyAggregator aggregator;
     private final Consumer<byte[]> onReply;
-    private final BitSet missing = new BitSet();
+    private final BitSet missing;
     private final List<byte[]> replies = new ArrayList<>();
 
+    /** @param slots the slots to cover; not empty */
     AllSlotsRequest(
             ProxySession session,
             Router router,
             byte[][] arguments,
+            BitSet slots,
             ReplyAggregator aggregator,
             Consumer<byte[]> onReply) {
         this.session = session;
@@ -32,7 +33,7 @@ final class AllSlotsRequest {
         this.arguments = arguments;
         this.aggregator = aggregator;
         this.onReply = onReply;
-        missing.set(0, KeySlot.SLOTS);
+        this.missing = (BitSet) slots.clone();
     }
 
     /** Asks for the slots that are not covered yet. */

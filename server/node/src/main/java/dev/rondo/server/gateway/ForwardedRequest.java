@@ -314,7 +314,8 @@ final class ForwardedRequest implements Link.ReplyHandler {
     /** Why another part of the command was given up, or an earlier request for the slot; null if none was. */
     private @Nullable String earlierProblem() {
         String ofPart = whole == null ? null : whole.problem();
-        return ofPart == null && slot >= 0 ? session.client().fence().error(slot) : ofPart;
+        boolean followsFences = slot >= 0 && session.client().usesGateway(); // a cluster client's fences say MOVED
+        return ofPart == null && followsFences ? session.client().fence().error(slot) : ofPart;
     }
 
     /** Whether the connection that watches keys has ended. Then the request must not run on another one. */

@@ -3,6 +3,7 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Identity;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.metrics.Info;
@@ -70,6 +71,15 @@ public final class Gateway {
                 events,
                 subscribers,
                 new CrossSlotHint(parts.config().get(Config.COMMIT_MODE)));
+    }
+
+    /** Creates the handler of one event loop for cluster clients. It needs the links of a gateway for former slots. */
+    public RequestHandler newClusterHandler() {
+        Node node = parts.node().get();
+        Dispatcher dispatcher = new Dispatcher(node);
+        dispatcher.detourForFormerSlots(
+                new FormerSlotForwarder(dispatcher, topology, new Router(node, topology, stats)));
+        return dispatcher;
     }
 
     /** Adds the section of INFO. */

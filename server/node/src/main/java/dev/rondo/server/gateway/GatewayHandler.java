@@ -21,6 +21,7 @@ import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 final class GatewayHandler implements RequestHandler {
     private static final byte[] MOVED = Ascii.bytes("-" + Errors.MOVED);
     private static final byte[] CLUSTER_DOWN = Ascii.bytes("-CLUSTERDOWN ");
+    private static final BitSet ALL_SLOTS = allSlots(); // never changed
     private static final int NO_KEYS = -1;
     private static final int SEVERAL_SLOTS = -2;
     /** The wait of a client with a command that blocks on another node. CLIENT UNBLOCK can't end it. */
@@ -91,6 +93,12 @@ final class GatewayHandler implements RequestHandler {
         this.crossSlotHint = crossSlotHint;
         this.events = events;
         this.redirectsLate = local.redirectsLate();
+    }
+
+    private static BitSet allSlots() {
+        BitSet slots = new BitSet();
+        slots.set(0, KeySlot.SLOTS);
+        return slots;
     }
 
     // ---- connections ----
@@ -453,7 +461,7 @@ final class GatewayHandler implements RequestHandler {
         ReplyAggregator aggregator = ReplyAggregator.of(spec);
         Consumer<byte[]> onReply = reserveReply(session.client(), spec, arguments, reply);
         if (route == Route.ALL_SLOTS) {
-            new AllSlotsRequest(session, router, arguments, aggregator, onReply).start();
+            new AllSlotsRequest(session, router, arguments, ALL_SLOTS, aggregator, onReply).start();
         } else {
             new AllNodesRequest(session, router, arguments).start(aggregator, onReply);
         }
@@ -467,7 +475,8 @@ final class GatewayHandler implements RequestHandler {
             local.reject(session.client(), spec, reply, e.getMessage());
             return;
         }
-        new ScanRequest(session, arguments, reserveReply(session.client(), spec, arguments, reply)).start(cursor);
+        new ScanRequest(session, arguments, ALL_SLOTS, reserveReply(session.client(), spec, arguments, reply))
+                .start(cursor);
     }
 
     /** Runs a command on the node of its first key, on a connection that no other client uses meanwhile. */

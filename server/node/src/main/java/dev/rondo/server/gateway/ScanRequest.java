@@ -3,10 +3,11 @@ package dev.rondo.server.gateway;
 import dev.rondo.server.command.ScanCursor;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyReader;
+import java.util.BitSet;
 import java.util.function.Consumer;
 
 /**
- * One call of SCAN through the keys of all nodes. The node that serves the cursor's slot scans from there to the first
+ * One call of SCAN through slots on any nodes. The node that serves the cursor's slot scans from there to the first
  * slot that it does not serve: see {@link ScanCursor}. So no slot is left out, also while slots move. Confined to one
  * event loop.
  */
@@ -14,23 +15,33 @@ final class ScanRequest {
     /** Maximum number of requests of one call, as long as they find no key. */
     private static final int MAX_STEPS = 32;
 
+    private static final byte[] END = Ascii.bytes("*2\r\n$1\r\n0\r\n*0\r\n");
+
     private final ProxySession session;
     private final byte[][] arguments;
+    private final BitSet slots;
     private final Consumer<byte[]> onReply;
     private int steps;
 
-    ScanRequest(ProxySession session, byte[][] arguments, Consumer<byte[]> onReply) {
+    /** @param slots the slots to cover. Keys of other slots can come too */
+    ScanRequest(ProxySession session, byte[][] arguments, BitSet slots, Consumer<byte[]> onReply) {
         this.session = session;
         this.arguments = arguments;
+        this.slots = slots;
         this.onReply = onReply;
     }
 
-    /** Asks the node that serves the cursor's slot. */
+    /** Asks the node that serves the first wanted slot from the cursor on. */
     void start(long cursor) {
+        int slot = slots.nextSetBit(ScanCursor.slotOf(cursor));
+        if (slot < 0) {
+            onReply.accept(END);
+            return;
+        }
         steps++;
         byte[][] next = arguments.clone();
-        next[1] = Ascii.decimal(ScanCursor.guided(cursor));
-        session.submit(new ForwardedRequest(session, next, ScanCursor.slotOf(cursor), true, this::take).exclusive());
+        next[1] = Ascii.decimal(ScanCursor.guided(slot == ScanCursor.slotOf(cursor) ? cursor : slot));
+        session.submit(new ForwardedRequest(session, next, slot, true, this::take).exclusive());
     }
 
     private void take(byte[] reply) {

@@ -3,6 +3,7 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Member;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.transport.Transport;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,18 @@ public interface Topology {
 
     /** All members, also those that are down or cut off. */
     Collection<Member> knownMembers();
+
+    /** Called when a client acts on what it knows of the nodes. Slots that leave this node count from then on. */
+    void noteClient();
+
+    /** Whether slots have left this node for which clients may still ask it. */
+    boolean hasFormerSlots();
+
+    /** Those slots and the ones that this node serves, as a new set. */
+    BitSet servedAndFormerSlots();
+
+    /** Whether a slot has no node. Always false if each node must answer only for the slots that it serves. */
+    boolean lacksSlots();
 
     Transport transport();
 

@@ -133,14 +133,18 @@ public final class Broker implements KeyspaceEvents.Channels {
         return receivers;
     }
 
-    /** Called when a slot has left this node. Ends the subscriptions to its shard channels and notifies the clients. */
-    public void dropShardSubscribers(int slot) {
+    /** Whether a client of this node listens to a shard channel of the slot. */
+    public boolean hasShardSubscribers(int slot) {
         Topics shard = shards.get(slot);
-        if (shard == null) {
-            return;
-        }
-        shard.forEach((name, subscriptions) ->
-                subscriptions.forEach(subscription -> subscription.receiver().execute(() -> drop(subscription, name))));
+        return shard != null && !shard.isEmpty();
+    }
+
+    /** Ends the subscriptions to all shard channels, and notifies the clients. */
+    public void dropShardSubscribers() {
+        forEach(
+                Kind.SHARD_CHANNEL,
+                shard -> shard.forEach((name, subscriptions) -> subscriptions.forEach(
+                        subscription -> subscription.receiver().execute(() -> drop(subscription, name)))));
     }
 
     /** Called on the receiver's event loop. */

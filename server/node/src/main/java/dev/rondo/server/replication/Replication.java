@@ -48,6 +48,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
@@ -602,7 +603,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     /** Sends a message that was published on a shard channel to the given nodes. */
-    public void publishToShard(List<NodeId> peers, int slot, byte[] channel, byte[] message) {
+    public void publishToShard(Set<NodeId> peers, int slot, byte[] channel, byte[] message) {
         RecordWriter record = writers.get()
                 .begin(RecordKind.SHARD_PUBLISH)
                 .number(slot)

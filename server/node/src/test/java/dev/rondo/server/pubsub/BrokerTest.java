@@ -141,26 +141,21 @@ class BrokerTest {
     }
 
     @Test
-    void aSlotThatLeavesTakesItsShardSubscribersAlong() {
-        byte[] leaving = Ascii.bytes("{x}1");
-        byte[] alsoLeaving = Ascii.bytes("{x}2");
-        byte[] staying = Ascii.bytes("y");
-        subscriber.subscribe(Kind.SHARD_CHANNEL, leaving);
-        subscriber.subscribe(Kind.SHARD_CHANNEL, alsoLeaving);
-        subscriber.subscribe(Kind.SHARD_CHANNEL, staying);
-        broker.dropShardSubscribers(KeySlot.of(leaving));
+    void droppedShardSubscribersAreToldOnce() {
+        byte[] channel = Ascii.bytes("{x}1");
+        subscriber.subscribe(Kind.SHARD_CHANNEL, channel);
+        subscriber.subscribe(Kind.SHARD_CHANNEL, Ascii.bytes("y"));
+        subscriber.subscribe(Kind.CHANNEL, Ascii.bytes("plain"));
+        assertTrue(broker.hasShardSubscribers(KeySlot.of(channel)));
+        broker.dropShardSubscribers();
         assertEquals(List.of(), client.sent, "only on the client's own event loop");
         client.tasks.forEach(Runnable::run);
-        assertEquals(2, client.sent.size());
-        assertTrue(client.sent.contains("*3 $12 sunsubscribe $4 {x}1 :2 ")
-                || client.sent.contains("*3 $12 sunsubscribe $4 {x}1 :1 "));
-        assertTrue(client.sent.get(1).endsWith(":1 "));
-        assertEquals("0,0,1", client.counts);
-        assertEquals(1, broker.count(Kind.SHARD_CHANNEL));
-        assertEquals(0, broker.deliverShard(leaving, MESSAGE));
-        assertEquals(1, broker.deliverShard(staying, MESSAGE));
+        assertEquals(List.of("*3 $12 sunsubscribe $1 y :1 ", "*3 $12 sunsubscribe $4 {x}1 :0 "), client.sent);
+        assertEquals("1,0,0", client.counts);
+        assertFalse(broker.hasShardSubscribers(KeySlot.of(channel)));
+        assertEquals(0, broker.deliverShard(channel, MESSAGE));
         client.tasks.forEach(Runnable::run);
-        assertEquals(3, client.sent.size(), "a second notice would be a mistake");
+        assertEquals(2, client.sent.size(), "a second notice would be a mistake");
     }
 
     @Test

@@ -48,6 +48,9 @@ final class QuarantineAction {
     private static void run(Session session, ParseResult options) throws IOException {
         try (RespClient server = session.connectAsClient()) {
             QuarantineAction action = new QuarantineAction(server, session.out(), options.hasMatchedOption(RELEASE));
+            if (String.valueOf(server.command("INFO", "cluster")).contains("cluster_enabled:1")) {
+                server.command("RONDO", "LOCAL"); // this node would redirect the keys of its former slots
+            }
             Matcher databases = DATABASE.matcher(String.valueOf(server.command("INFO", "keyspace")));
             server.useBinaryElements();
             while (databases.find()) {

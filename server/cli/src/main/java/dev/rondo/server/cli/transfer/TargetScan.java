@@ -1,6 +1,7 @@
 package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.psync.UnfollowableException;
+import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,6 +55,7 @@ final class TargetScan {
     private static boolean visit(Remote node, DatabaseVisitor visitor) throws UnfollowableException {
         try (Jedis client = new Jedis(node.connection())) {
             client.ping(); // fails while the node loads its files, when INFO would leave out databases
+            leaveOutFormerSlots(client);
             Matcher databases = DATABASE.matcher(client.info("keyspace"));
             while (databases.find()) {
                 int database = Integer.parseInt(databases.group(1));
@@ -63,6 +65,13 @@ final class TargetScan {
             return true;
         } catch (JedisRedirectionException e) {
             return false;
+        }
+    }
+
+    /** Visitors ask the node about the keys that it names. So it must name no key that it would redirect. */
+    private static void leaveOutFormerSlots(Jedis node) {
+        if (node.info("cluster").contains("cluster_slots_former:")) {
+            node.sendCommand(() -> Ascii.bytes("RONDO"), "LOCAL");
         }
     }
 

@@ -14,6 +14,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The nodes and their slots in the forms that clients read. As in Redis, clients with TLS get the ports for it. Each
  * node is a primary at its main port, and a replica at its replica port if it has one. Belongs to one request.
+ *
+ * <p>A node that is away stays listed, because some clients never learn of a node later. A node without slots is never
+ * shown as connected: it may not accept clients yet, and clients that know only CLUSTER SLOTS don't know it.
  */
 final class ClusterTopology {
     private final ClusterService service;
@@ -31,12 +35,13 @@ final class ClusterTopology {
     private final NodeId myId;
     private final SlotTable table;
     private final List<ServedRange> served;
-    private final List<Member> members;
+    private final List<Member> present;
     private final ReplicaNodes replicas;
     private final Set<Identity> reachable;
     private @Nullable Map<Member, List<ServedRange>> runsByPrimary; // null until needed
 
     ClusterTopology(ClusterService service, Client client) {
+        service.claims().noteClient();
         this.service = service;
         this.withTls = client.connection().usesTls();
         this.isAtReplicaPort = client.isAtReplicaPort();
@@ -45,8 +50,10 @@ final class ClusterTopology {
         this.reachable = Identity.ofAll(service.reachable());
         ClientRouting.Layout layout = service.clientRouting().layout(withTls);
         this.served = layout.served();
-        this.members = layout.members();
+        this.present = layout.members();
         this.replicas = layout.replicas();
+        // If such a primary is heard again, the client has a map without it. This node answers for its slots then.
+        service.clientRouting().forEachSlotOfGone(service.formerSlots()::leaves);
     }
 
     private List<ServedRange> runs(Member primary) {
@@ -54,6 +61,19 @@ final class ClusterTopology {
             runsByPrimary = ServedRange.byPrimary(served).stream().collect(Collectors.groupingBy(ServedRange::primary));
         }
         return runsByPrimary.getOrDefault(primary, List.of());
+    }
+
+    /** The members, and the nodes that are away unless another one has taken their address. */
+    private List<Member> members() {
+        List<Member> members = new ArrayList<>(present);
+        Set<NodeId> ids = present.stream().map(Member::id).collect(Collectors.toSet());
+        Set<String> addresses = present.stream().map(Member::address).collect(Collectors.toCollection(HashSet::new));
+        for (Member known : service.known()) {
+            if (!ids.contains(known.id()) && addresses.add(known.address())) {
+                members.add(known);
+            }
+        }
+        return members;
     }
 
     // ---- this node ----
@@ -109,6 +129,7 @@ final class ClusterTopology {
 
     /** Writes a shard for each member, even if it serves no slots yet. */
     void shards(ReplyWriter reply) {
+        List<Member> members = members();
         reply.array(members.size());
         for (Member member : members) {
             List<ServedRange> runs = runs(member);
@@ -122,15 +143,15 @@ final class ClusterTopology {
             }
             reply.bulk("nodes");
             reply.array(1 + ofMember.size());
-            shardNode(reply, member, member.id(), member.port(), member.tlsPort(), "master");
+            shardNode(reply, member, member.id(), member.port(), member.tlsPort(), true);
             for (Replica replica : ofMember) {
                 Member holder = replica.member();
-                shardNode(reply, holder, replica.id(), holder.replicaPort(false), holder.replicaPort(true), "replica");
+                shardNode(reply, holder, replica.id(), holder.replicaPort(false), holder.replicaPort(true), false);
             }
         }
     }
 
-    private void shardNode(ReplyWriter reply, Member member, NodeId id, int port, int tlsPort, String role) {
+    private void shardNode(ReplyWriter reply, Member member, NodeId id, int port, int tlsPort, boolean isPrimary) {
         reply.map(6
                 + (port == 0 ? 0 : 1)
                 + (tlsPort == 0 ? 0 : 1)
@@ -150,23 +171,25 @@ final class ClusterTopology {
         reply.bulk("endpoint");
         reply.bulk(member.host());
         reply.bulk("role");
-        reply.bulk(role);
+        reply.bulk(isPrimary ? "master" : "replica");
         reply.bulk("replication-offset");
         reply.integer(service.replication().backlog(member.id()));
         reply.bulk("health");
-        reply.bulk(isReachable(member) ? "online" : "fail");
+        boolean isIdle = isPrimary && runs(member).isEmpty();
+        reply.bulk(!isReachable(member) ? "fail" : isIdle ? "loading" : "online");
         zone(reply, member);
     }
 
     private boolean isReachable(Member member) {
-        return reachable.contains(Identity.of(member));
+        return reachable.contains(Identity.of(member))
+                && service.clientRouting().isPresent(member);
     }
 
     // ---- CLUSTER NODES and REPLICAS ----
 
     void nodes(ReplyWriter reply) {
         StringBuilder text = new StringBuilder();
-        for (Member member : members) {
+        for (Member member : members()) {
             text.append(line(member)).append('\n');
         }
         for (Replica replica : replicas.all()) {
@@ -180,7 +203,7 @@ final class ClusterTopology {
      * primaries that they are too.
      */
     void replicas(String id, ReplyWriter reply) {
-        Member wanted = table.members().stream()
+        Member wanted = members().stream()
                 .filter(member -> member.id().hex().equals(id))
                 .findFirst()
                 .orElseThrow(() -> new CommandException("ERR Unknown node " + id));
@@ -208,7 +231,7 @@ final class ClusterTopology {
         start(text, member, member.id(), member.port(withTls))
                 .append(isMe ? "myself,master" : isReachable(member) ? "master" : "master,fail")
                 .append(" -");
-        end(text, member);
+        end(text, isReachable(member) && !runs(member).isEmpty());
         for (ServedRange run : runs(member)) {
             text.append(' ').append(run.first());
             if (run.last() > run.first()) {
@@ -224,7 +247,7 @@ final class ClusterTopology {
         start(text, replica.member(), replica.id(), replica.member().replicaPort(withTls))
                 .append(isMe ? "myself,slave " : "slave ")
                 .append(replica.primary().id().hex());
-        end(text, replica.member());
+        end(text, isReachable(replica.member()));
         return text.toString();
     }
 
@@ -239,7 +262,7 @@ final class ClusterTopology {
                 .append(' ');
     }
 
-    private void end(StringBuilder text, Member member) {
-        text.append(" 0 0 ").append(table.epoch()).append(isReachable(member) ? " connected" : " disconnected");
+    private void end(StringBuilder text, boolean isConnected) {
+        text.append(" 0 0 ").append(table.epoch()).append(isConnected ? " connected" : " disconnected");
     }
 }

@@ -83,13 +83,18 @@ public final class RondoCommands {
                 .container());
     }
 
-    /** The relay of a replicated server acts on this command. All other nodes serve each connection themselves. */
+    /** In a sharded cluster, commands on all keys then leave out former slots. A relay acts on the command too. */
     private static CommandSpec local() {
         return subcommand("rondo", "local", 2)
                 .flags(Flag.NO_AUTH, Flag.NOSCRIPT, Flag.NO_MULTI, Flag.LOADING, Flag.STALE, Flag.FAST)
                 .routing(Routing.unsupported(
                         "ERR The gateway answers for the whole cluster; connect to the port of a node"))
-                .runs(call -> call.reply().ok());
+                .runs(call -> {
+                    if (call.isCluster()) {
+                        Client.of(call).becomesLocal();
+                    }
+                    call.reply().ok();
+                });
     }
 
     private CommandSpec sub(String name, int arity, CommandSpec.Body body) {
@@ -388,7 +393,7 @@ public final class RondoCommands {
                 "LINKS",
                 "    Return the links of this node to the others.",
                 "LOCAL",
-                "    Have this connection served by the node that it was made to, and not by the primary.",
+                "    Have this connection answered by the node that it was made to, and by no other one.",
                 "NODES",
                 "    Return the nodes that this one knows of.",
                 "REBALANCE",

@@ -16,8 +16,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -117,7 +119,8 @@ public final class ClientRouting {
 
     // ---- answers ----
 
-    private boolean isPresent(Member member) {
+    /** Whether a member is not known to be gone. */
+    public boolean isPresent(Member member) {
         Set<Identity> now = gone;
         return now.isEmpty() || !now.contains(Identity.of(member));
     }
@@ -125,6 +128,25 @@ public final class ClientRouting {
     /** Whether a member of the table is gone. Otherwise, no slot has a successor. */
     public boolean isAnyoneGone(SlotTable of) {
         return !gone.isEmpty() && !of.members().stream().allMatch(this::isPresent);
+    }
+
+    /** Visits the slots whose primary in the newest table is gone. Clients are told of successors that may not come. */
+    public void forEachSlotOfGone(IntConsumer visitor) {
+        if (gone.isEmpty()) {
+            return;
+        }
+        for (SlotTable.Range range : table.get().ranges()) {
+            if (!range.owners().isEmpty() && !isPresent(range.owners().get(0))) {
+                IntStream.rangeClosed(range.first(), range.last()).forEach(visitor);
+            }
+        }
+    }
+
+    /** Whether any slot has no node that serves it or is about to. */
+    public boolean lacksSlots() {
+        return table.get().ranges().stream()
+                .anyMatch(range -> range.owners().stream().noneMatch(this::isPresent)
+                        && !states.of(range.first()).slot().isServed());
     }
 
     /** The member that serves the slot or is about to, as far as this node knows; null if the slot is lost. */

@@ -10,6 +10,8 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.state.SlotState;
 import dev.rondo.server.replication.state.SlotStates;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 
 /** The {@link Ownership} of a cluster node. Redirects clients to the node that serves their slot. Thread-safe. */
@@ -21,6 +23,9 @@ public final class ClusterOwnership implements Ownership {
     private final Supplier<SlotTable> table;
     private final SlotStates states;
     private final ClientRouting clientRouting;
+    private final FormerSlots formerSlots;
+    private final IntPredicate hasShardSubscribers;
+    private final BooleanSupplier isLeaving;
     private final Supplier<SlotAuthority> authority;
     private final ServingLease lease;
     private volatile long redirectedAtNs = System.nanoTime();
@@ -30,12 +35,18 @@ public final class ClusterOwnership implements Ownership {
             Supplier<SlotTable> table,
             SlotStates states,
             ClientRouting clientRouting,
+            FormerSlots formerSlots,
+            IntPredicate hasShardSubscribers,
+            BooleanSupplier isLeaving,
             Supplier<SlotAuthority> authority,
             ServingLease lease) {
         this.self = self;
         this.table = table;
         this.states = states;
         this.clientRouting = clientRouting;
+        this.formerSlots = formerSlots;
+        this.hasShardSubscribers = hasShardSubscribers;
+        this.isLeaving = isLeaving;
         this.authority = authority;
         this.lease = lease;
     }
@@ -53,6 +64,17 @@ public final class ClusterOwnership implements Ownership {
     @Override
     public boolean isFollowing(Slot slot) {
         return states.of(slot).phase() == SlotState.Phase.IN_SYNC;
+    }
+
+    @Override
+    public boolean takesSubscribersBack(Slot slot) {
+        return formerSlots.has(slot.index()) && !isReplaced() && !isLeaving.getAsBoolean();
+    }
+
+    /** The other nodes know these slots from the {@linkplain SlotClaims claim} of this one. */
+    @Override
+    public boolean hearsShardChannels(Slot slot) {
+        return takesSubscribersBack(slot) || hasShardSubscribers.test(slot.index());
     }
 
     @Override

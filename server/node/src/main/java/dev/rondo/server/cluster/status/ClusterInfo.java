@@ -110,6 +110,7 @@ public final class ClusterInfo {
                 .field("cluster_withdrawals", cluster.withdrawals())
                 .field("cluster_slots_primary", slots.primary())
                 .field("cluster_slots_replica", slots.replica())
+                .field("cluster_slots_former", cluster.formerSlots().count())
                 .field("cluster_slots_incomplete", progress.incompleteSlots())
                 .field("cluster_slots_moving", progress.movingSlots())
                 .field("cluster_slots_synced", replication.slotsSynced())

@@ -1,0 +1,34 @@
+package dev.rondo.server.dispatch;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.resp.ReplyWriter;
+
+/** Answers commands on all keys that must also cover slots which have left this node. Belongs to one event loop. */
+public interface FormerSlotDetour {
+    FormerSlotDetour NONE = new FormerSlotDetour() {
+        @Override
+        public void noteRequest(Client client, CommandSpec spec) {
+            // No slot ever leaves.
+        }
+
+        @Override
+        public boolean isNeeded(Client client, CommandSpec spec, byte[][] arguments) {
+            return false;
+        }
+
+        @Override
+        public void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+            throw new IllegalStateException("no slot ever leaves");
+        }
+    };
+
+    /** Called when a command on all keys begins. */
+    void noteRequest(Client client, CommandSpec spec);
+
+    /** Whether the slots that this node serves are not enough for the request. It may run twice if they are not. */
+    boolean isNeeded(Client client, CommandSpec spec, byte[][] arguments);
+
+    /** Answers or suspends the request. */
+    void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply);
+}

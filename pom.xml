@@ -39,7 +39,7 @@
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <async-profiler.version>4.1</async-profiler.version>
-    <redisson.version>3.52.0</redisson.version>
+    <redisson.version>4.7.0</redisson.version>
     <spring-data-redis.version>4.1.2</spring-data-redis.version>
     <reactor.version>3.6.6</reactor.version>
     <selenium.version>4.53.0</selenium.version>

@@ -39,6 +39,11 @@
       <artifactId>spring-data-redis</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- The schemas that the Helm chart must meet. -->
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -68,5 +73,55 @@
 
   <build>
     <finalName>rondo-clients</finalName>
+    <plugins>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- Older clients that many applications have: Jedis 5, and those of Spring Boot 3.5. -->
+          <execution>
+            <id>older-clients</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/older</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>redis.clients</groupId>
+                  <artifactId>jedis</artifactId>
+                  <version>5.2.0</version>
+                  <destFileName>jedis-5.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>redis.clients</groupId>
+                  <artifactId>jedis</artifactId>
+                  <version>6.0.0</version>
+                  <destFileName>jedis-6.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.lettuce</groupId>
+                  <artifactId>lettuce-core</artifactId>
+                  <version>6.8.1.RELEASE</version>
+                  <destFileName>lettuce-6.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework.data</groupId>
+                  <artifactId>spring-data-redis</artifactId>
+                  <version>3.5.5</version>
+                  <destFileName>spring-data-redis-3.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.springframework.data</groupId>
+                  <artifactId>spring-data-commons</artifactId>
+                  <version>3.5.5</version>
+                  <destFileName>spring-data-commons-3.jar</destFileName>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 </project>

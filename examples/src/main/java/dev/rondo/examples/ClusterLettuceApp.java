@@ -11,6 +11,7 @@ import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.api.async.RedisAdvancedClusterAsyncCommands;
 import io.lettuce.core.cluster.api.sync.RedisAdvancedClusterCommands;
+import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,11 +40,7 @@ public final class ClusterLettuceApp {
         RedisURI address = RedisURI.create("redis://" + node);
         address.setTimeout(COMMAND_TIMEOUT);
         RedisClusterClient client = RedisClusterClient.create(address);
-        client.setOptions(ClusterClientOptions.builder()
-                .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
-                        .enablePeriodicRefresh(Duration.ofMillis(500)) // also after MOVED and lost connections
-                        .build())
-                .build());
+        client.setOptions(options());
         try (StatefulRedisClusterConnection<String, String> connection = client.connect()) {
             pipeline(connection);
             if (seconds > 0) {
@@ -53,6 +50,17 @@ public final class ClusterLettuceApp {
             client.suspendTopologyRefresh(); // otherwise a running refresh logs that it was interrupted
             client.shutdown();
         }
+    }
+
+    /** The options with which Lettuce follows restarts, crashes and new nodes. */
+    public static ClusterClientOptions options() {
+        return ClusterClientOptions.builder()
+                .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
+                        .enablePeriodicRefresh(Duration.ofSeconds(1))
+                        .build())
+                .nodeFilter(node -> !node.is(NodeFlag.FAIL)) // sends nothing to a node that is away
+                .validateClusterNodeMembership(false) // follows MOVED to a node that it does not know yet
+                .build();
     }
 
     /**

@@ -9,6 +9,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import org.redisson.config.ShardedSubscriptionMode;
 
 /**
  * A lock of Redisson, which renews its lease while the holder lives. Waiting threads are notified when it is free. Each
@@ -28,6 +29,8 @@ public final class RedissonLock {
         Config config = new Config();
         config.useClusterServers()
                 .addNodeAddress("redis://" + (args.length > 0 ? args[0] : "127.0.0.1:7001"))
+                // Redisson loses its subscriptions to shard channels when slots move. Locks would use them.
+                .setShardedSubscriptionMode(ShardedSubscriptionMode.OFF)
                 .setScanInterval(1000); // how often it asks for the nodes of the slots, in milliseconds
         RedissonClient redisson = Redisson.create(config);
         try {

@@ -14,6 +14,7 @@ import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,6 +149,8 @@ final class Pauses implements Callable<Integer> {
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .enablePeriodicRefresh(Duration.ofSeconds(1))
                         .build())
+                .nodeFilter(node -> !node.is(NodeFlag.FAIL))
+                .validateClusterNodeMembership(false)
                 .build());
         StatefulRedisClusterConnection<String, String> connection = client.connect();
         return new WritingThreads("lettuce", connection.sync()::set, client::shutdown);

@@ -2,6 +2,7 @@ package dev.rondo.compat.testkit;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,17 +16,26 @@ public final class RedisCluster implements AutoCloseable {
 
     private final List<ServerProcess> nodes = new ArrayList<>();
 
-    private RedisCluster() {}
+    private final Path program;
+
+    private RedisCluster(Path program) {
+        this.program = program;
+    }
 
     /** Starts the cluster, and waits until it serves all slots. */
     public static RedisCluster start(int replicasOfEach, String... directives) {
+        return startOf(RedisServers.program(), replicasOfEach, directives);
+    }
+
+    /** Like {@link #start}, with another program, such as valkey-server. */
+    public static RedisCluster startOf(Path program, int replicasOfEach, String... directives) {
         List<String> all = new ArrayList<>(List.of(
                 "--cluster-enabled", "yes", "--cluster-node-timeout", "5000", "--repl-diskless-sync-delay", "0"));
         all.addAll(List.of(directives));
-        RedisCluster cluster = new RedisCluster();
+        RedisCluster cluster = new RedisCluster(program);
         try {
             for (int i = 0; i < PRIMARIES * (1 + replicasOfEach); i++) {
-                cluster.nodes.add(RedisServers.plain(all.toArray(String[]::new)));
+                cluster.nodes.add(RedisServers.plainOf(program, all.toArray(String[]::new)));
             }
             cluster.create(replicasOfEach);
             return cluster;
@@ -40,8 +50,44 @@ public final class RedisCluster implements AutoCloseable {
         nodes.forEach(node -> arguments.add("127.0.0.1:" + node.port()));
         arguments.addAll(List.of("--cluster-replicas", Integer.toString(replicasOfEach), "--cluster-yes"));
         manage(arguments);
-        Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_S)).until(() -> nodes.stream()
-                .allMatch(RedisCluster::wasComplete));
+        awaitComplete();
+    }
+
+    /** Waits until the running nodes serve all slots, and all replicas among them follow their primaries. */
+    public void awaitComplete() {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(TIMEOUT_S))
+                .until(() -> nodes.stream().filter(ServerProcess::isAlive).allMatch(RedisCluster::wasComplete));
+    }
+
+    /** Lets the replica of a primary take over, with CLUSTER FAILOVER. */
+    public void failOver(ServerProcess primary) {
+        ServerProcess replica = replicaOf(primary);
+        replica.ask("CLUSTER", "FAILOVER");
+        Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_S)).until(() -> isPrimary(replica) && !isPrimary(primary));
+    }
+
+    /** Kills a primary, and waits until its replica has taken over. */
+    public void killAndAwaitFailover(ServerProcess primary) {
+        ServerProcess replica = replicaOf(primary);
+        primary.kill();
+        Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_S)).until(() -> isPrimary(replica));
+        awaitComplete();
+    }
+
+    private ServerProcess replicaOf(ServerProcess primary) {
+        return nodes.stream()
+                .filter(node -> node.isAlive() && replication(node).contains("master_port:" + primary.port() + "\r"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static boolean isPrimary(ServerProcess node) {
+        return replication(node).contains("role:master");
+    }
+
+    private static String replication(ServerProcess node) {
+        return node.ask("INFO", "replication").asText();
     }
 
     /** Runs {@code redis-cli --cluster} to its end. */
@@ -84,19 +130,31 @@ public final class RedisCluster implements AutoCloseable {
 
     /** Adds a node, and moves slots of the first node to it. */
     public void addPrimary(int slots) {
-        ServerProcess added = RedisServers.plain("--cluster-enabled", "yes", "--cluster-node-timeout", "5000");
+        moveSlots(slots, addEmptyPrimary());
+    }
+
+    /** Adds a node without slots, and waits until all nodes know it. */
+    public ServerProcess addEmptyPrimary() {
+        ServerProcess added =
+                RedisServers.plainOf(program, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000");
         nodes.add(added);
         manage(List.of("add-node", "127.0.0.1:" + added.port(), "127.0.0.1:" + port()));
         Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_S)).until(() -> nodes.stream()
                 .allMatch(node -> wasComplete(node)
                         && node.ask("CLUSTER", "INFO").asText().contains("cluster_known_nodes:" + nodes.size())));
-        moveSlots(slots, added);
+        return added;
+    }
+
+    /** Takes a node without slots out of the cluster, and stops it. */
+    public void remove(ServerProcess node) {
+        manage(List.of(
+                "del-node", "127.0.0.1:" + port(), node.ask("CLUSTER", "MYID").asText()));
+        node.stop();
     }
 
     private static boolean wasComplete(ServerProcess node) {
         return node.ask("CLUSTER", "INFO").asText().contains("cluster_state:ok")
-                && (node.ask("INFO", "replication").asText().contains("role:master")
-                        || node.ask("INFO", "replication").asText().contains("master_link_status:up"));
+                && (isPrimary(node) || replication(node).contains("master_link_status:up"));
     }
 
     /** The client port of the first node. */

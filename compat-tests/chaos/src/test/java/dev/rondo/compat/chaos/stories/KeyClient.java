@@ -5,6 +5,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
+import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -65,6 +66,8 @@ interface KeyClient extends AutoCloseable {
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .enablePeriodicRefresh(Duration.ofSeconds(1))
                         .build())
+                .nodeFilter(node -> !node.is(NodeFlag.FAIL))
+                .validateClusterNodeMembership(false)
                 .build());
         StatefulRedisClusterConnection<String, String> connection = client.connect();
         return new KeyClient() {

@@ -12,6 +12,7 @@ import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.examples.ClientSideCache;
 import dev.rondo.examples.ClusterJedisApp;
 import dev.rondo.examples.ClusterLettuceApp;
+import dev.rondo.examples.ClusterPipelines;
 import dev.rondo.examples.DelayedQueue;
 import dev.rondo.examples.Leaderboard;
 import dev.rondo.examples.PlainJedisApp;
@@ -151,6 +152,11 @@ class ExamplesIT {
     void streamWorkersShareEntriesAndTakeThemOver() {
         assertPrints(
                 StreamWorkers::main, cluster.anyNode(), "ann takes 10 orders, bob 5", "bob takes over 4; 0 are left");
+    }
+
+    @Test
+    void clusterPipelinesReadKeysOfSeveralNodes() {
+        assertPrints(ClusterPipelines::main, cluster.anyNode(), "from one pipeline: .rocky, rocky, rocky, rocky.");
     }
 
     @Test

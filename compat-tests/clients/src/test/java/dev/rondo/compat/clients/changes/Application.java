@@ -1,0 +1,110 @@
+package dev.rondo.compat.clients.changes;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Runs one {@link Use} on a thread of its own during one change of the cluster, and notes the outcome. Thread-safe. */
+final class Application implements AutoCloseable {
+    private static final long PAUSE_MS = 400;
+    private static final long FIRST_ROUND_S = 30;
+
+    private final Use use;
+    private final boolean mayLoseWrites;
+    private final Thread thread;
+    private final CountDownLatch hasRunOnce = new CountDownLatch(1);
+    private final CountDownLatch hasRecovered = new CountDownLatch(1);
+    private volatile boolean isSettled;
+    private volatile boolean isClosed;
+    private Outcome worst = Outcome.OK; // guarded by this
+    private String cause = ""; // guarded by this
+
+    Application(String name, Use use, boolean mayLoseWrites) {
+        this.use = use;
+        this.mayLoseWrites = mayLoseWrites;
+        this.thread = new Thread(this::repeat, name);
+        thread.setDaemon(true);
+    }
+
+    /** Begins to repeat the use. */
+    void start() {
+        thread.start();
+    }
+
+    /** Returns false if it takes far too long. */
+    boolean awaitFirstRound() throws InterruptedException {
+        return hasRunOnce.await(FIRST_ROUND_S, TimeUnit.SECONDS);
+    }
+
+    /** The change is over. The next round that succeeds is the last one. Starts the use if it has not run yet. */
+    void settled() {
+        isSettled = true;
+        if (thread.getState() == Thread.State.NEW) {
+            start();
+        }
+    }
+
+    private void repeat() {
+        try {
+            while (!isClosed) {
+                boolean isLast = isSettled;
+                if (runOnce() && isLast) {
+                    hasRecovered.countDown();
+                    return;
+                }
+                hasRunOnce.countDown();
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean runOnce() throws InterruptedException {
+        try {
+            use.run();
+            return true;
+        } catch (InterruptedException e) {
+            throw e;
+        } catch (Use.IncompleteException e) {
+            note(e.isOfWrites() && mayLoseWrites ? Outcome.ERRORS : Outcome.INCOMPLETE, e.getMessage());
+        } catch (Exception | LinkageError e) {
+            note(Outcome.ERRORS, rootOf(e).toString());
+        }
+        return false;
+    }
+
+    private static Throwable rootOf(Throwable error) {
+        return error.getCause() == null ? error : rootOf(error.getCause());
+    }
+
+    private synchronized void note(Outcome outcome, String why) {
+        if (outcome.compareTo(worst) > 0) {
+            worst = outcome;
+            cause = why.lines().findFirst().orElse("") + (cause.isEmpty() ? "" : ", after " + cause);
+        }
+    }
+
+    /** Waits for a round that succeeds after {@link #settled}, until a value of {@link System#nanoTime}. */
+    Outcome awaitOutcome(long deadlineNs) throws InterruptedException {
+        if (!hasRecovered.await(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            note(Outcome.FAILS, "no round succeeds");
+        }
+        synchronized (this) {
+            return worst;
+        }
+    }
+
+    /** The first error with the worst outcome; empty if there was none. */
+    synchronized String cause() {
+        return cause;
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        thread.interrupt();
+        Thread closing = new Thread(use::close, "closing " + thread.getName()); // a client that hangs can hang here too
+        closing.setDaemon(true);
+        closing.start();
+    }
+}

@@ -1,0 +1,169 @@
+package dev.rondo.compat.clients.changes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.clients.changes.Row.Timing;
+import dev.rondo.compat.clients.changes.uses.JedisUses;
+import dev.rondo.compat.clients.changes.uses.LettuceUses;
+import dev.rondo.compat.clients.changes.uses.RedissonUses;
+import dev.rondo.compat.clients.changes.uses.SpringOnJedisUses;
+import dev.rondo.compat.clients.changes.uses.SpringOnLettuceUses;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.RedisClusterClient;
+
+/**
+ * Runs the table of the manual's page on clients. All its rows go through a restart, a join, a removal and a crash,
+ * with new clients for each. No outcome may be worse than the table says. The test prints each one that is not "ok".
+ * The system property {@code rondo.rows} chooses rows by a regular expression, such as {@code Redisson.*}.
+ */
+class ClusterChangesIT {
+    /** How long a node is away, and how long clients have to notice a change. Redisson looks every 5 s. */
+    private static final long LOOK_S = 6;
+    /** How long a use may still fail after that. Lettuce waits up to 30 s between two attempts to reconnect. */
+    private static final long RECOVERY_S = 35;
+    /** How long the test watches a use that is known to fail. It must not give incomplete answers meanwhile. */
+    private static final long WATCH_S = 2;
+
+    private static final OlderLibraries JEDIS_5 = new OlderLibraries("jedis-5");
+    private static final OlderLibraries SPRING_BOOT_3 =
+            new OlderLibraries("jedis-6", "lettuce-6", "spring-data-redis-3", "spring-data-commons-3");
+
+    private final List<Row> rows;
+    private final List<String> disagreements = new ArrayList<>();
+
+    ClusterChangesIT() throws Exception {
+        rows = Row.ofManual().stream()
+                .filter(row -> row.toString().matches(System.getProperty("rondo.rows", ".*")))
+                .toList();
+        assertFalse(rows.isEmpty());
+    }
+
+    @Test
+    void clientsGetThroughChangesAsTheManualSays() throws Exception {
+        try (ChangingCluster cluster = new ChangingRondo("async")) {
+            runTable(cluster);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void theyDoSoInModeRaftToo() throws Exception {
+        try (ChangingCluster cluster = new ChangingRondo("raft")) {
+            runTable(cluster);
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    @Tag("valkey")
+    void theManualIsFairToValkey() throws Exception {
+        try (ChangingCluster cluster = new ChangingValkey()) {
+            runTable(cluster);
+        }
+    }
+
+    private static Use.Library library(String client) {
+        boolean hasSettings = client.endsWith(", set up");
+        return switch (client.replace(", set up", "")) {
+            case "Jedis 5" -> JEDIS_5.load(JedisUses.class, hasSettings);
+            case "Jedis 8" -> new JedisUses(hasSettings);
+            case "Lettuce 6" -> SPRING_BOOT_3.load(LettuceUses.class, hasSettings);
+            case "Lettuce 7" -> new LettuceUses(hasSettings);
+            case "Redisson 4" -> new RedissonUses(hasSettings);
+            case "Spring, Jedis 6" -> SPRING_BOOT_3.load(SpringOnJedisUses.class);
+            case "Spring, Lettuce 6" -> SPRING_BOOT_3.load(SpringOnLettuceUses.class, hasSettings);
+            default -> throw new IllegalArgumentException("unknown client: " + client);
+        };
+    }
+
+    private void runTable(ChangingCluster cluster) throws Exception {
+        try (RedisClusterClient redis = RedisClusterClient.create(
+                Set.of(new HostAndPort("127.0.0.1", cluster.ports().get(0))))) {
+            Use.LASTING_KEYS.forEach(key -> redis.set(key, key));
+        }
+        for (Change change : Change.values()) {
+            Map<Row, Application> running = new LinkedHashMap<>();
+            try {
+                run(change, cluster, timing -> open(timing, cluster, change, running));
+                judge(running, cluster, change);
+            } finally {
+                running.values().forEach(Application::close);
+            }
+        }
+        assertEquals("", String.join("\n", disagreements));
+    }
+
+    private interface Clients {
+        void open(Timing timing) throws Exception;
+    }
+
+    private static void run(Change change, ChangingCluster cluster, Clients clients) throws Exception {
+        clients.open(Timing.AFTER);
+        clients.open(Timing.ALWAYS);
+        switch (change) {
+            case RESTART -> {
+                cluster.stopNode();
+                clients.open(Timing.LATE);
+                TimeUnit.SECONDS.sleep(LOOK_S);
+                cluster.startNode();
+            }
+            case JOIN -> {
+                clients.open(Timing.LATE);
+                cluster.addNode();
+            }
+            case REMOVAL -> {
+                cluster.removeNode();
+                clients.open(Timing.LATE);
+            }
+            case CRASH -> {
+                cluster.killNode();
+                clients.open(Timing.LATE);
+            }
+        }
+        TimeUnit.SECONDS.sleep(LOOK_S);
+    }
+
+    private void open(Timing timing, ChangingCluster cluster, Change change, Map<Row, Application> running)
+            throws Exception {
+        for (Row row : rows.stream().filter(each -> each.timing() == timing).toList()) {
+            Use use = library(row.client()).open(row.action(), cluster.ports(), change + ":" + rows.indexOf(row) + ":");
+            Application application =
+                    new Application(row.toString(), use, change == Change.CRASH && cluster.isAsynchronous());
+            running.put(row, application);
+            if (timing == Timing.ALWAYS) {
+                application.start();
+                assertTrue(application.awaitFirstRound(), row + " hangs before the change");
+                assertEquals("", application.cause(), row + " before the change");
+            }
+        }
+    }
+
+    private void judge(Map<Row, Application> running, ChangingCluster cluster, Change change)
+            throws InterruptedException {
+        System.out.println(change + " is over");
+        running.values().forEach(Application::settled);
+        long settledNs = System.nanoTime();
+        for (Row row : rows) {
+            Application application = running.get(row);
+            long waitS = cluster.documented(row, change).compareTo(Outcome.FAILS) < 0 ? RECOVERY_S : WATCH_S;
+            Outcome outcome = application.awaitOutcome(settledNs + TimeUnit.SECONDS.toNanos(waitS));
+            String line = change + " | " + row + " | " + outcome + " | " + application.cause();
+            if (outcome != Outcome.OK) {
+                System.out.println(line);
+            }
+            if (!cluster.agrees(row, change, outcome)) {
+                disagreements.add(line);
+            }
+        }
+    }
+}

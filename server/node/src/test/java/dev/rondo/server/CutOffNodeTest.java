@@ -36,7 +36,7 @@ class CutOffNodeTest {
             }
             // Before the cut, this setting would reach the other nodes too.
             assertEquals("OK", nodes.ask(0, "CONFIG", "SET", "commit-timeout", "50"));
-            assertRefused(nodes.ask(0, "FLUSHALL"));
+            assertRefused(flushOwnSlots(nodes.node(0)));
             for (String tag : tags) {
                 assertRefused(nodes.ask(0, "RPUSH", tag, "refused"));
                 assertRefused(setBoth(nodes.node(0), tag + "a", tag + "b"));
@@ -73,6 +73,14 @@ class CutOffNodeTest {
                     "OK",
                     nodes.ask(
                             0, "RONDO", change, "127.0.0.1:" + nodes.node(other).port()));
+        }
+    }
+
+    /** Without RONDO LOCAL, the flush would not begin, because the node reaches no owner of some slots. */
+    private static Object flushOwnSlots(RondoServer node) {
+        try (WireClient client = WireClient.to(node.port())) {
+            client.call("RONDO", "LOCAL");
+            return client.call("FLUSHALL");
         }
     }
 

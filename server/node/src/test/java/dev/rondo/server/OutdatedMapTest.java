@@ -30,6 +30,7 @@ class OutdatedMapTest {
     Path folder;
 
     private RestartingNodes nodes;
+    private CompletableFuture<Void> starting = CompletableFuture.completedFuture(null);
 
     private void start(String... directives) {
         nodes = new RestartingNodes(folder, directives);
@@ -40,7 +41,14 @@ class OutdatedMapTest {
 
     @AfterEach
     void stopNodes() {
+        starting.exceptionally(reported -> null).join();
         nodes.close();
+    }
+
+    /** Starts node 0 on another thread, and lets it get its slots. */
+    private void startMeanwhile() {
+        starting = CompletableFuture.runAsync(() -> nodes.start(0), task -> new Thread(task).start())
+                .thenRun(this::awaitEqualShares);
     }
 
     private void awaitEqualShares() {
@@ -95,6 +103,7 @@ class OutdatedMapTest {
         int port = nodes.node(0).port();
         nodes.stop(0);
         eventually(() -> lineOf(port, 1).matches(".* master,fail - 0 0 \\d+ disconnected"));
+        assertTrue(String.valueOf(nodes.ask(1, "CLUSTER", "SHARDS")).contains("health, fail"));
         Set<String> found = new HashSet<>();
         String cursor = scan(1, "0", found);
         returnWhileWatching(port);
@@ -114,8 +123,7 @@ class OutdatedMapTest {
 
     /** Whenever node 0 is shown as connected, it has slots and accepts clients. */
     private void returnWhileWatching(int port) {
-        CompletableFuture<Void> start =
-                CompletableFuture.runAsync(() -> nodes.start(0), task -> new Thread(task).start());
+        startMeanwhile();
         eventually(() -> {
             String line = lineOf(port, 1);
             assertTrue(line.matches(".* (disconnected.*|connected \\d.*)"), line);
@@ -124,8 +132,7 @@ class OutdatedMapTest {
         try (WireClient client = WireClient.to(port)) {
             assertEquals("PONG", client.call("PING"));
         }
-        start.join();
-        awaitEqualShares();
+        starting.join();
     }
 
     private void restartTheNodeWithFormerSlots() {
@@ -140,21 +147,39 @@ class OutdatedMapTest {
         nodes = new RestartingNodes(folder, "commit-mode replica");
         nodes.start(1, 2);
         nodes.awaitWhole(1, 2);
-        CompletableFuture<Void> join = CompletableFuture.runAsync(
-                () -> {
-                    nodes.start(0);
-                    awaitEqualShares();
-                },
-                task -> new Thread(task).start());
+        startMeanwhile();
         for (boolean isLast = false; !isLast; ) {
-            isLast = join.isDone();
+            isLast = starting.isDone();
             List<String> some = KEYS.stream().limit(12).toList();
             some.forEach(key -> assertEquals("OK", nodes.route(1, "SET", key, "value")));
             assertEquals("OK", nodes.ask(1, "FLUSHALL"));
             assertEquals("OK", nodes.ask(2, "FLUSHALL"));
             some.forEach(key -> assertEquals(0L, nodes.route(1, "EXISTS", key), key));
         }
-        join.join();
+        starting.join();
+    }
+
+    @Test
+    void afterReadonlyANodeAnswersForEachKeyThatItHasNamed() {
+        start("replicas 0");
+        keys(0);
+        nodes.stop(0);
+        nodes.start(0);
+        awaitEqualShares();
+
+        int named = 0;
+        for (int node = 0; node < 3; node++) {
+            Set<String> found = new HashSet<>();
+            scanToEnd(node, "0", found);
+            assertEquals(Set.copyOf(keys(node)), found);
+            named += found.size();
+            try (WireClient client = WireClient.to(nodes.node(node).port())) {
+                client.call("READONLY");
+                found.forEach(key -> client.send("TYPE", key));
+                found.forEach(key -> assertEquals("string", client.read(), key));
+            }
+        }
+        assertTrue(named > KEYS.size());
     }
 
     @Test

@@ -76,6 +76,7 @@ record ClusterJoin(
 
     /** Must be called when the node serves clients. */
     void markStarted() {
+        cluster.markStarted();
         if (raft != null) {
             raft.markStarted();
         }

@@ -45,6 +45,11 @@ record GatewayTopology(ClusterService cluster) implements Topology {
     }
 
     @Override
+    public boolean isFormerWithoutCopy(int slot) {
+        return cluster.formerSlots().hasWithoutCopy(slot);
+    }
+
+    @Override
     public BitSet servedAndFormerSlots() {
         return cluster.formerSlots().withServed();
     }

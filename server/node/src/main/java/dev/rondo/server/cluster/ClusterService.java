@@ -213,6 +213,7 @@ public final class ClusterService implements AutoCloseable {
     public void join(BusConfig configured, UnaryOperator<ClusterListener> seam)
             throws IOException, InterruptedException {
         BusConfig config = upgrade.applyTo(configured);
+        roles.isStarting(true);
         transport.receive(Purpose.REPLICATION, this::receiveStream);
         transport.receive(Purpose.REPLICATION_CONTROL, this::receiveControl);
         transport.listen(
@@ -288,6 +289,12 @@ public final class ClusterService implements AutoCloseable {
     /** Announces what moves, and what has moved since the last time. */
     void announceMoves() {
         Guard.run(log, "Clients were not told which slots move", notices);
+    }
+
+    /** Must be called when this node serves clients. From then on, it fetches its replicas, and so can get slots. */
+    public void markStarted() {
+        roles.isStarting(false);
+        tasks.after(0, authority::retry);
     }
 
     /** Replaces the planner by another authority. Must be called before {@link #join}. */

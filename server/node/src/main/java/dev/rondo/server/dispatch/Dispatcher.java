@@ -473,7 +473,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             }
         } else if (executes) {
             transactions.run(client, spec, arguments, reply);
-        } else {
+        } else if (!client.isReadOnly() || !formerSlots.takesRead(client, spec, arguments)) {
             runCommand(client, spec, arguments, reply);
         }
     }

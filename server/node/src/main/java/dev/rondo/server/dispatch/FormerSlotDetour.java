@@ -4,7 +4,7 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.resp.ReplyWriter;
 
-/** Answers commands on all keys that must also cover slots which have left this node. Belongs to one event loop. */
+/** Lets other nodes answer for slots that have left this one. Belongs to one event loop. */
 public interface FormerSlotDetour {
     FormerSlotDetour NONE = new FormerSlotDetour() {
         @Override
@@ -21,6 +21,11 @@ public interface FormerSlotDetour {
         public void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
             throw new IllegalStateException("no slot ever leaves");
         }
+
+        @Override
+        public boolean takesRead(Client client, CommandSpec spec, byte[][] arguments) {
+            return false;
+        }
     };
 
     /** Called when a command on all keys begins. */
@@ -31,4 +36,7 @@ public interface FormerSlotDetour {
 
     /** Answers or suspends the request. */
     void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply);
+
+    /** Called for each command of a client that has sent READONLY. Returns true if it has suspended the request. */
+    boolean takesRead(Client client, CommandSpec spec, byte[][] arguments);
 }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyspacePass;
 import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.command.ScanOptions;
@@ -17,7 +18,8 @@ import java.util.function.Consumer;
 /**
  * Runs SCAN, KEYS, FLUSHDB and FLUSHALL of a cluster client as the gateway does, for the slots that this node serves
  * and those that have left it. A client that sends them to all nodes of an outdated map so reaches every slot. While a
- * slot has no node, they are refused, because no node would answer for it.
+ * slot has no node, they are refused, because no node would answer for it. After READONLY, reads of former slots are
+ * forwarded too.
  *
  * <p>Confined to one event loop.
  */
@@ -45,10 +47,11 @@ final class FormerSlotForwarder implements FormerSlotDetour {
     }
 
     private static boolean concerns(Client client, CommandSpec spec) {
-        return spec.isWholeKeyspace()
-                && !client.isLocal()
-                && !client.connection().isFromNode()
-                && mayOverlap(spec);
+        return spec.isWholeKeyspace() && mayForward(client) && mayOverlap(spec);
+    }
+
+    private static boolean mayForward(Client client) {
+        return !client.isLocal() && !client.connection().isFromNode();
     }
 
     /** Whether it does no harm that two nodes answer for a slot. DBSIZE would count its keys twice. */
@@ -88,15 +91,40 @@ final class FormerSlotForwarder implements FormerSlotDetour {
             return;
         }
         ProxySession session = new ProxySession(client, router);
-        client.connection().suspend(session::close);
-        Consumer<byte[]> onReply = answer -> {
-            session.close();
-            client.connection().resumeAnswered(late -> dispatcher.answerDetoured(client, late, to -> to.raw(answer)));
-        };
+        Consumer<byte[]> onReply = suspend(session);
         if (isScan) {
             new ScanRequest(session, arguments, slots, onReply).start(cursor);
         } else {
             new AllSlotsRequest(session, router, arguments, slots, ReplyAggregator.of(spec), onReply).start();
         }
+    }
+
+    /** Tools such as {@code redis-cli --bigkeys} ask a node about the keys that it has named, and follow no MOVED. */
+    @Override
+    public boolean takesRead(Client client, CommandSpec spec, byte[][] arguments) {
+        boolean isPlainRead = spec.is(Flag.READONLY) && Route.of(spec) == Route.BY_KEYS;
+        if (!topology.hasFormerSlots() || !isPlainRead || !mayForward(client)) {
+            return false;
+        }
+        if (client.cache() != null || client.fence().isUp()) { // it would miss invalidations, or overtake a request
+            return false;
+        }
+        int slot = GatewayHandler.commonSlot(spec, arguments);
+        if (slot < 0 || !topology.isFormerWithoutCopy(slot)) {
+            return false;
+        }
+        ProxySession session = new ProxySession(client, router);
+        session.submit(new ForwardedRequest(session, arguments, slot, true, suspend(session)));
+        return true;
+    }
+
+    /** Returns the receiver of the reply, which resumes the client. */
+    private Consumer<byte[]> suspend(ProxySession session) {
+        Client client = session.client();
+        client.connection().suspend(session::close);
+        return answer -> {
+            session.close();
+            client.connection().resumeAnswered(late -> dispatcher.answerDetoured(client, late, to -> to.raw(answer)));
+        };
     }
 }

@@ -363,7 +363,7 @@ final class GatewayHandler implements RequestHandler {
     }
 
     /** The slot of all keys, {@link #NO_KEYS} or {@link #SEVERAL_SLOTS}. */
-    private static int commonSlot(CommandSpec spec, byte[][] arguments) {
+    static int commonSlot(CommandSpec spec, byte[][] arguments) {
         byte[][] keys = spec.keys(arguments);
         if (keys == null || keys.length == 0) {
             return NO_KEYS;

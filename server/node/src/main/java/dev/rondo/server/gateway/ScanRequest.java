@@ -1,8 +1,10 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.command.ScanCursor;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyReader;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
@@ -23,7 +25,7 @@ final class ScanRequest {
     private final Consumer<byte[]> onReply;
     private int steps;
 
-    /** @param slots the slots to cover. Keys of other slots can come too */
+    /** @param slots the slots to cover */
     ScanRequest(ProxySession session, byte[][] arguments, BitSet slots, Consumer<byte[]> onReply) {
         this.session = session;
         this.arguments = arguments;
@@ -52,14 +54,22 @@ final class ScanRequest {
         ReplyReader reader = new ReplyReader(reply);
         reader.readNumber(); // two elements: the cursor and the keys
         long next = ScanCursor.unguided(Ascii.toLong(reader.readString()));
-        int keysAt = reader.position();
-        boolean hasKeys = reader.readNumber() > 0;
-        if (!hasKeys && next != 0 && steps < MAX_STEPS) {
+        byte[] keys = wanted(Arrays.copyOfRange(reply, reader.position(), reply.length));
+        if (EncodedReplies.number(keys) == 0 && next != 0 && steps < MAX_STEPS) {
             start(next);
         } else {
             String digits = Long.toString(next);
-            onReply.accept(
-                    EncodedReplies.withHead("*2\r\n$" + digits.length() + "\r\n" + digits + "\r\n", reply, keysAt));
+            onReply.accept(EncodedReplies.withHead("*2\r\n$" + digits.length() + "\r\n" + digits + "\r\n", keys, 0));
         }
+    }
+
+    /** A node goes on through all neighbouring slots that it serves. Takes their keys out of an encoded array. */
+    private byte[] wanted(byte[] keys) {
+        if (slots.nextClearBit(0) >= KeySlot.SLOTS) {
+            return keys;
+        }
+        return EncodedReplies.array(EncodedReplies.elements(keys).stream()
+                .filter(key -> slots.get(KeySlot.of(EncodedReplies.text(key))))
+                .toList());
     }
 }

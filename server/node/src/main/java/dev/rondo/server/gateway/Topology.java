@@ -28,6 +28,9 @@ public interface Topology {
     /** Whether slots have left this node for which clients may still ask it. */
     boolean hasFormerSlots();
 
+    /** Whether this is such a slot, and this node has no copy of it. */
+    boolean isFormerWithoutCopy(int slot);
+
     /** Those slots and the ones that this node serves, as a new set. */
     BitSet servedAndFormerSlots();
 

@@ -1,10 +1,11 @@
 package dev.rondo.compat.clients.changes;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Runs one {@link Use} on a thread of its own during one change of the cluster, and notes the outcome. Thread-safe. */
-final class Application implements AutoCloseable {
+final class Application {
     private static final long PAUSE_MS = 400;
     private static final long FIRST_ROUND_S = 30;
 
@@ -99,12 +100,14 @@ final class Application implements AutoCloseable {
         return cause;
     }
 
-    @Override
-    public void close() {
+    /** Ends the use, and closes its client. A client that hangs can hang in that too, so it has a thread of its own. */
+    CompletableFuture<Void> close() {
         isClosed = true;
         thread.interrupt();
-        Thread closing = new Thread(use::close, "closing " + thread.getName()); // a client that hangs can hang here too
-        closing.setDaemon(true);
-        closing.start();
+        return CompletableFuture.runAsync(use::close, task -> {
+            Thread closing = new Thread(task, "closing " + thread.getName());
+            closing.setDaemon(true);
+            closing.start();
+        });
     }
 }

@@ -23,14 +23,14 @@ final class ChangingValkey implements ChangingCluster {
         return row.withValkey(change);
     }
 
-    /** What a client meets in the middle of a change differs from run to run. Lasting faults don't. */
+    /** What a busy client meets in the middle of a change differs from run to run. Lasting faults don't. */
     @Override
     public boolean agrees(Row row, Change change, Outcome outcome) {
-        return row.timing() == Row.Timing.ALWAYS || isLasting(outcome) == isLasting(documented(row, change));
+        return isLasting(row, outcome) == isLasting(row, documented(row, change));
     }
 
-    private static boolean isLasting(Outcome outcome) {
-        return outcome.compareTo(Outcome.FAILS) >= 0;
+    private static boolean isLasting(Row row, Outcome outcome) {
+        return outcome == Outcome.FAILS || outcome == Outcome.INCOMPLETE && row.timing() != Row.Timing.ALWAYS;
     }
 
     @Override

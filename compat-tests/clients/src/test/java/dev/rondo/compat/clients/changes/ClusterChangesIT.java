@@ -11,10 +11,12 @@ import dev.rondo.compat.clients.changes.uses.RedissonUses;
 import dev.rondo.compat.clients.changes.uses.SpringOnJedisUses;
 import dev.rondo.compat.clients.changes.uses.SpringOnLettuceUses;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +28,7 @@ import redis.clients.jedis.RedisClusterClient;
  * with new clients for each. No outcome may be worse than the table says. The test prints each one that is not "ok".
  * The system property {@code rondo.rows} chooses rows by a regular expression, such as {@code Redisson.*}.
  */
+@Tag("alone") // the clients have timeouts of 2 s
 class ClusterChangesIT {
     /** How long a node is away, and how long clients have to notice a change. Redisson looks every 5 s. */
     private static final long LOOK_S = 6;
@@ -33,6 +36,8 @@ class ClusterChangesIT {
     private static final long RECOVERY_S = 35;
     /** How long the test watches a use that is known to fail. It must not give incomplete answers meanwhile. */
     private static final long WATCH_S = 2;
+
+    private static final long CLOSE_S = 3;
 
     private static final OlderLibraries JEDIS_5 = new OlderLibraries("jedis-5");
     private static final OlderLibraries SPRING_BOOT_3 =
@@ -80,8 +85,9 @@ class ClusterChangesIT {
             case "Lettuce 6" -> SPRING_BOOT_3.load(LettuceUses.class, hasSettings);
             case "Lettuce 7" -> new LettuceUses(hasSettings);
             case "Redisson 4" -> new RedissonUses(hasSettings);
-            case "Spring, Jedis 6" -> SPRING_BOOT_3.load(SpringOnJedisUses.class);
-            case "Spring, Lettuce 6" -> SPRING_BOOT_3.load(SpringOnLettuceUses.class, hasSettings);
+            case "Spring 3, Jedis 6" -> SPRING_BOOT_3.load(SpringOnJedisUses.class);
+            case "Spring 4, Jedis 8" -> new SpringOnJedisUses();
+            case "Spring 3, Lettuce 6" -> SPRING_BOOT_3.load(SpringOnLettuceUses.class, hasSettings);
             default -> throw new IllegalArgumentException("unknown client: " + client);
         };
     }
@@ -97,10 +103,18 @@ class ClusterChangesIT {
                 run(change, cluster, timing -> open(timing, cluster, change, running));
                 judge(running, cluster, change);
             } finally {
-                running.values().forEach(Application::close);
+                close(running.values());
             }
         }
         assertEquals("", String.join("\n", disagreements));
+    }
+
+    /** An error or a hang of a client at its end says nothing about the cluster. */
+    private static void close(Collection<Application> applications) {
+        CompletableFuture.allOf(applications.stream().map(Application::close).toArray(CompletableFuture[]::new))
+                .exceptionally(error -> null)
+                .completeOnTimeout(null, CLOSE_S, TimeUnit.SECONDS)
+                .join();
     }
 
     private interface Clients {

@@ -31,6 +31,8 @@ public interface Use extends AutoCloseable {
     /** Connects a client library to a cluster. */
     interface Library {
         /**
+         * Creates a client for one use.
+         *
          * @param action as in the table of the manual
          * @param ports the nodes on 127.0.0.1
          * @param prefix begins the names that only this use has

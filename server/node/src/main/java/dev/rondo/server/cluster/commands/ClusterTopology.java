@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.commands;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.client.Client;
@@ -69,7 +70,8 @@ final class ClusterTopology {
         Set<NodeId> ids = present.stream().map(Member::id).collect(Collectors.toSet());
         Set<String> addresses = present.stream().map(Member::address).collect(Collectors.toCollection(HashSet::new));
         for (Member known : service.known()) {
-            if (!ids.contains(known.id()) && addresses.add(known.address())) {
+            boolean hasLeft = service.bus().table().state(known.id()) == MemberState.LEAVING;
+            if (!ids.contains(known.id()) && !hasLeft && addresses.add(known.address())) {
                 members.add(known);
             }
         }

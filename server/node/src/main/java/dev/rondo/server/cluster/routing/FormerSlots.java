@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.routing;
 
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Slot;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
@@ -74,6 +75,11 @@ public final class FormerSlots {
 
     public boolean has(int slot) {
         return leftAtNs.get(slot) != NEVER;
+    }
+
+    /** Whether this is a former slot that this node neither serves nor has a replica of. */
+    public boolean hasWithoutCopy(int slot) {
+        return has(slot) && keyspace.slot(slot).role() == Slot.Role.ABSENT;
     }
 
     public int count() {

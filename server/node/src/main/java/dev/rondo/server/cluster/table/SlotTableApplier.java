@@ -65,6 +65,7 @@ public final class SlotTableApplier {
     private final Supplier<SlotTable> table;
     private final LongSupplier nanoTime;
     private final Consumer<Slot> slotLeft;
+    private volatile boolean isStarting;
     private final SlotStates states;
     /**
      * For each slot, the last table of this node's side of a split. It stays from the end of the split until a table
@@ -270,6 +271,10 @@ public final class SlotTableApplier {
     }
 
     private void request(Map<NodeId, BitSet> requests, Member primary, SlotState state) {
+        if (isStarting) {
+            state.requestLost();
+            return;
+        }
         if (replication.refusedSyncs().contains(state.slot().index())) {
             return;
         }
@@ -381,6 +386,14 @@ public final class SlotTableApplier {
     }
 
     // ---- between tables ----
+
+    /**
+     * A node that starts asks for no replicas. Otherwise slots would be handed over to it, and their clients would be
+     * redirected to a port that does not answer yet.
+     */
+    public void isStarting(boolean yes) {
+        isStarting = yes;
+    }
 
     /** Called when another node serves the (locked) slot. */
     public void handedOver(Slot slot) {

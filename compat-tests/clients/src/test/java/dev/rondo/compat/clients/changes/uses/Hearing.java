@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.awaitility.Awaitility;
 
-/** Checks that the subscribers of 24 shard channels hear what is published. */
+/** Checks that the subscribers of 24 channels hear what is published. */
 final class Hearing {
-    private static final long TIMEOUT_S = 3;
+    private static final long TIMEOUT_S = 10;
 
     private final List<String> channels;
     private final Set<String> heard = ConcurrentHashMap.newKeySet();

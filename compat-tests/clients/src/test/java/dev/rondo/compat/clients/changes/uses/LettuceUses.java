@@ -12,6 +12,7 @@ import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /** Uses only what Lettuce 6 and Lettuce 7 both have. */
 public final class LettuceUses implements Use.Library {
@@ -42,10 +43,11 @@ public final class LettuceUses implements Use.Library {
                 switch (action) {
                     case "GET, SET" -> () -> getAndSet(redis, prefix);
                     case "SCAN" -> () -> Use.checkAllFound(scan(redis));
-                    case "shard channels" -> subscribe(client, redis, new Hearing(prefix));
+                    case "shard channels" -> subscribe(client, redis::spublish, true, new Hearing(prefix));
+                    case "channels" -> subscribe(client, redis::publish, false, new Hearing(prefix));
                     default -> throw new IllegalArgumentException(action);
                 };
-        return Use.of(round, () -> client.shutdownAsync(0, 2, TimeUnit.SECONDS));
+        return Use.of(round, () -> client.shutdown(0, 2, TimeUnit.SECONDS));
     }
 
     private static void getAndSet(RedisAdvancedClusterCommands<String, String> redis, String prefix)
@@ -64,17 +66,22 @@ public final class LettuceUses implements Use.Library {
     }
 
     private static Use.Round subscribe(
-            RedisClusterClient client, RedisAdvancedClusterCommands<String, String> redis, Hearing hearing) {
+            RedisClusterClient client, BiConsumer<String, String> publish, boolean isSharded, Hearing hearing) {
         StatefulRedisClusterPubSubConnection<String, String> subscriber = client.connectPubSub();
         subscriber.setNodeMessagePropagation(true);
         subscriber.addListener(new RedisPubSubAdapter<>() {
+            @Override
+            public void message(String channel, String message) {
+                hearing.heard(message);
+            }
+
             @Override
             public void smessage(String channel, String message) {
                 hearing.heard(message);
             }
         });
-        hearing.channels().forEach(subscriber.sync()::ssubscribe);
-        hearing.check(redis::spublish);
-        return () -> hearing.check(redis::spublish);
+        hearing.channels().forEach(isSharded ? subscriber.sync()::ssubscribe : subscriber.sync()::subscribe);
+        hearing.check(publish);
+        return () -> hearing.check(publish);
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
 import org.redisson.Redisson;
@@ -73,7 +74,10 @@ public final class RedissonUses implements Use.Library {
         for (String name : hearing.channels()) {
             topics.apply(name).addListener(String.class, (channel, message) -> hearing.heard(message));
         }
-        return () -> hearing.check((channel, message) -> topics.apply(channel).publish(message));
+        BiConsumer<String, String> publish =
+                (channel, message) -> topics.apply(channel).publish(message);
+        hearing.check(publish);
+        return () -> hearing.check(publish);
     }
 
     /** Takes locks, and lets another owner wait for each. The round releases them. */

@@ -58,6 +58,15 @@ interface KeyClient extends AutoCloseable {
 
     /** Lettuce, which goes to nodes of its topology only, and therefore asks for it again every second. */
     static KeyClient lettuce(List<ServerProcess> seeds) {
+        return lettuce(seeds, true);
+    }
+
+    /** Lettuce on one side of a split. It asks only these nodes, although they name those of the other side too. */
+    static KeyClient lettuceOfSide(List<ServerProcess> side) {
+        return lettuce(side, false);
+    }
+
+    private static KeyClient lettuce(List<ServerProcess> seeds, boolean asksAllKnownNodes) {
         io.lettuce.core.cluster.RedisClusterClient client =
                 io.lettuce.core.cluster.RedisClusterClient.create(seeds.stream()
                         .map(node -> RedisURI.create("127.0.0.1", node.port()))
@@ -65,6 +74,7 @@ interface KeyClient extends AutoCloseable {
         client.setOptions(ClusterClientOptions.builder()
                 .topologyRefreshOptions(ClusterTopologyRefreshOptions.builder()
                         .enablePeriodicRefresh(Duration.ofSeconds(1))
+                        .dynamicRefreshSources(asksAllKnownNodes)
                         .build())
                 .nodeFilter(node -> !node.is(NodeFlag.FAIL))
                 .validateClusterNodeMembership(false)

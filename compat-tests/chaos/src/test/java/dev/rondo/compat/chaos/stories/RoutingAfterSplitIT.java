@@ -55,8 +55,8 @@ class RoutingAfterSplitIT {
     void everyClientOfEitherSideIsSteeredToOnePrimaryOfEachSlot() {
         // Jedis does not start where slots are missing, as they are alone: so one from before goes on there
         bothSidesServe(aloneServed, jedisFromBefore, connected(KeyClient.jedis(pair)));
-        KeyClient lettuceOfAlone = connected(KeyClient.lettuce(List.of(alone)));
-        bothSidesServe(aloneHasACopyOf, lettuceOfAlone, connected(KeyClient.lettuce(pair)));
+        KeyClient lettuceOfAlone = connected(KeyClient.lettuceOfSide(List.of(alone)));
+        bothSidesServe(aloneHasACopyOf, lettuceOfAlone, connected(KeyClient.lettuceOfSide(pair)));
 
         assertFalse(alone.ask("RONDO", "HEAL-ALL").isError());
         cluster.awaitOk();

@@ -252,6 +252,16 @@ public final class Differences {
                 .anyMatch(Pattern.compile(names).asMatchPredicate());
     }
 
+    /**
+     * Whether the command is a script that may flush. Behind a redirected request in the same pipeline, Rondo refuses
+     * that flush, so that it can't overtake the repeated request. The script can catch the error, and then no reply
+     * shows the difference. So such a script begins a new pipeline, where it must do the same as in the model.
+     */
+    static boolean mustBeginPipeline(Command command) {
+        return command.name().startsWith("EVAL") && command.has(".*FLUSH(ALL|DB).*")
+                || command.name().startsWith("FCALL") && command.has(ScriptFamily.FLUSHING_FUNCTION);
+    }
+
     /** Returns the reason why this command must not be sent, if there is one. */
     Optional<String> reasonToAvoid(Command command) {
         return avoided.stream()

@@ -214,6 +214,7 @@ public final class EpisodeRunner {
                 && steps.get(to).connection() == connection
                 && !(kind == Model.VALKEY
                         && ValkeyDifferences.mayStall(steps.get(to - 1).command()))
+                && !Differences.mustBeginPipeline(steps.get(to).command())
                 && !steps.get(to).command().mayLogIn()) {
             to++;
         }

@@ -12,6 +12,9 @@ import java.util.List;
  * and 7.2 format fractions differently. Functions come from libraries that do not change.
  */
 final class ScriptFamily {
+    /** The function of the library that calls FLUSHALL. */
+    static final String FLUSHING_FUNCTION = "wipe";
+
     private static final int MAX_DEPTH = 3;
     private static final String SHA1_OF_ONE = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db"; // return 1
     private static final String LIBRARY = "#!lua name=lib\n"

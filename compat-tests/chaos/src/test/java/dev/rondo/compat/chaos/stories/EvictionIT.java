@@ -48,7 +48,7 @@ class EvictionIT {
         for (RespConnection server : List.of(SERVERS.model(), SERVERS.candidate())) {
             boolean refused = fill(server, policy);
             if (refused) {
-                writeLastingKeysUntilRefused(server);
+                writeLastingKeysUntilRefused(server, server == SERVERS.model() && policy.startsWith("volatile"));
             }
             long limit = Long.parseLong(info(server, "maxmemory"));
             long used = Long.parseLong(info(server, "used_memory"));
@@ -57,8 +57,7 @@ class EvictionIT {
             List<String> left = keys(server);
             if (policy.startsWith("volatile")) {
                 long expiring = left.stream().filter(EvictionIT::expires).count();
-                assertTrue(
-                        expiring <= 1, () -> expiring + " keys with an expiry are left"); // Redis may keep the last one
+                assertEquals(0, expiring, "keys with an expiry that are left");
             }
             if (policy.equals("allkeys-lfu")) {
                 long hot = left.stream().filter(EvictionIT::isHot).count();
@@ -98,14 +97,20 @@ class EvictionIT {
         return refused;
     }
 
-    /** The first refusal proves little: when the server frees buffers, it takes keys with an expiry again. */
-    private static void writeLastingKeysUntilRefused(RespConnection server) {
+    /**
+     * The first refusal proves little: when the server frees buffers, it takes keys with an expiry again.
+     *
+     * @param mayMissKeys whether a refusal counts only if no key has an expiry. Redis also refuses a write when its
+     *     random sample misses the last such keys. Rondo must not.
+     */
+    private static void writeLastingKeysUntilRefused(RespConnection server, boolean mayMissKeys) {
         for (int i = KEYS; i < 2 * KEYS; i += 2) {
-            if (server.command("SET", "k" + i, VALUE).type() == Reply.Type.ERROR) {
+            boolean refused = server.command("SET", "k" + i, VALUE).type() == Reply.Type.ERROR;
+            if (refused && (!mayMissKeys || info(server, "db0").contains(",expires=0,"))) {
                 return;
             }
         }
-        throw new AssertionError("no write is refused any more");
+        throw new AssertionError("no write is refused any more, or keys with an expiry stay");
     }
 
     private static boolean expires(String key) {

@@ -101,6 +101,11 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
+        <artifactId>rondo-runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
         <artifactId>rondo-membership</artifactId>
         <version>${project.version}</version>
       </dependency>

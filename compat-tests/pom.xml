@@ -17,6 +17,8 @@
 
   <modules>
     <module>testkit</module>
+    <module>checks</module>
+    <module>simulation</module>
     <module>smoke</module>
     <module>clients</module>
     <module>differential</module>
@@ -33,6 +35,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-checks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>

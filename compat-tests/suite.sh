@@ -142,7 +142,7 @@ choose_tier() {
     # shellcheck disable=SC2086
     case $tier in
         '')
-            goals="-pl server/junit,compat-tests/smoke -am verify"
+            goals="-pl server/junit,compat-tests/simulation,compat-tests/smoke -am verify"
             excluded=slow,redis,$(echo "$optional_tags" | tr ' ' ,)
             record "not run: The format check, static analysis, the slow cluster tests, and all that needs more than a" \
                 "JDK: Redis and Valkey, other clients, applications, the browser, packages. ./rondo test all runs them."

@@ -24,6 +24,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-runtime</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.jgroups</groupId>
       <artifactId>jgroups</artifactId>
     </dependency>

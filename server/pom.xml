@@ -16,6 +16,7 @@
   <description>The modules of a node. Each uses only modules that stand before it</description>
 
   <modules>
+    <module>runtime</module>
     <module>core</module>
     <module>types</module>
     <module>modules</module>

@@ -25,6 +25,10 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-checks</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
     </dependency>

@@ -20,6 +20,10 @@
       <artifactId>rondo-cli</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-runtime</artifactId>
+    </dependency>
+    <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
     </dependency>

@@ -94,6 +94,10 @@
       <dependencies>
         <dependency>
           <groupId>dev.rondo</groupId>
+          <artifactId>rondo-runtime</artifactId>
+        </dependency>
+        <dependency>
+          <groupId>dev.rondo</groupId>
           <artifactId>rondo-membership</artifactId>
         </dependency>
         <dependency>

@@ -16,6 +16,10 @@
 
   <dependencies>
     <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-runtime</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.dynatrace.hash4j</groupId>
       <artifactId>hash4j</artifactId>
     </dependency>

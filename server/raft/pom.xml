@@ -13,4 +13,11 @@
   <artifactId>rondo-raft</artifactId>
   <name>Rondo Raft</name>
   <description>Many Raft groups with one write-ahead log</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-runtime</artifactId>
+    </dependency>
+  </dependencies>
 </project>

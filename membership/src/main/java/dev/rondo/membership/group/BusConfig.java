@@ -8,6 +8,7 @@ import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.runtime.Copies;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -63,7 +64,7 @@ public record BusConfig(
     public BusConfig {
         Objects.requireNonNull(lostSlots, "lostSlots");
         seeds = seeds.stream().map(BusConfig::checkedSeed).toList();
-        others = Map.copyOf(others);
+        others = Copies.mapOf(others);
         check(
                 busPort >= 1 && busPort + TRANSPORT_PORT_OFFSET <= 65_535,
                 "the bus port must be between 1 and " + (65_535 - TRANSPORT_PORT_OFFSET) + ", not " + busPort);

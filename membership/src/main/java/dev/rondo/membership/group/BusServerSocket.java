@@ -2,6 +2,7 @@ package dev.rondo.membership.group;
 
 import dev.rondo.membership.proto.Hello;
 import dev.rondo.membership.security.HelloCodec;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -41,7 +42,7 @@ final class BusServerSocket extends ServerSocket {
     private final Queue<BusSocket> afterHello = new ArrayBlockingQueue<>(MAX_UNPROVEN);
     private final BlockingQueue<BusSocket> proven = new ArrayBlockingQueue<>(MAX_UNPROVEN);
     private final RateLimitedWarning failures =
-            new RateLimitedWarning(LOG, "connections that the bus could not accept");
+            new RateLimitedWarning(NodeRuntime.system(), LOG, "connections that the bus could not accept");
 
     BusServerSocket(BusSocketFactory factory) throws IOException {
         this.factory = factory;

@@ -6,6 +6,7 @@ import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.membership.security.HelloCodec;
 import dev.rondo.membership.security.IncompatiblePeerException;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -47,7 +48,7 @@ final class BusSocketFactory extends DefaultSocketFactory {
     private final int silenceMs;
     private final Set<BusSocket> open = ConcurrentHashMap.newKeySet();
     private final RateLimitedWarning violations =
-            new RateLimitedWarning(LOG, "bus connections closed for breaking the protocol");
+            new RateLimitedWarning(NodeRuntime.system(), LOG, "bus connections closed for breaking the protocol");
     private volatile boolean hasCrashed;
 
     /** @param whenClosedByPeer gets the address of a node that has closed a connection without a goodbye */

@@ -7,6 +7,7 @@ import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,14 +52,6 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Joins the cluster as a node that knows no table; see {@link #start(BusConfig, Member, SlotTable,
-     * ClusterListener)}.
-     */
-    public static Cluster start(BusConfig config, Member self, ClusterListener listener) throws IOException {
-        return start(config, self, SlotTable.NONE, listener);
-    }
-
-    /**
      * Joins the cluster, or founds one if no seed answers. Returns when the node is on the bus. The listener gets the
      * first table soon after that.
      *
@@ -69,9 +61,15 @@ public final class Cluster implements AutoCloseable {
      * @throws IOException if the node cannot take part (a port in use, a foreign address); its message is one plain
      *     sentence
      */
-    public static Cluster start(BusConfig config, Member self, SlotTable knownTable, ClusterListener listener)
+    public static Cluster start(
+            NodeRuntime runtime,
+            GroupChannel.Factory channels,
+            BusConfig config,
+            Member self,
+            SlotTable knownTable,
+            ClusterListener listener)
             throws IOException {
-        return new Cluster(new Membership(config, self, knownTable, listener));
+        return new Cluster(new Membership(runtime, channels, config, self, knownTable, listener));
     }
 
     // ---- state -----------------------------------------------------------------------------------------------------
@@ -123,7 +121,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Number of bus connections that were refused: another protocol version, cluster name or secret, or bad bytes. */
     public long refusedCalls() {
-        return bus.refusedCalls();
+        return bus.channel().refusedCalls();
     }
 
     // ---- actions ---------------------------------------------------------------------------------------------------
@@ -190,7 +188,7 @@ public final class Cluster implements AutoCloseable {
             throw new IllegalArgumentException("a node has no link to itself");
         }
         try {
-            bus.brokenLinks().cut(other, new IpAddress(other.host(), other.busPort()), cut);
+            bus.channel().breakLink(other, cut);
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("the address of " + other.host() + " is unknown", e);
         }
@@ -199,7 +197,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Heals a link that this node has broken; returns false if the link was not broken. */
     public boolean healLink(NodeId node) {
-        boolean healed = bus.brokenLinks().heal(node);
+        boolean healed = bus.channel().healLink(node);
         if (healed) {
             LOG.info("the link to node {} is healed", node);
         }
@@ -208,7 +206,7 @@ public final class Cluster implements AutoCloseable {
 
     /** The links that this node has broken. Each key describes the member at the time of the cut. */
     public Map<Member, LinkCut> brokenLinks() {
-        return bus.brokenLinks().cuts();
+        return bus.channel().brokenLinks();
     }
 
     /**
@@ -253,14 +251,8 @@ public final class Cluster implements AutoCloseable {
         membership.close();
     }
 
-    /** Number of open connections of the bus. */
-    int connections() {
-        return bus.connections();
-    }
-
-    /** Stops the bus from merging separate views. */
-    void stopMerging() {
-        bus.stopMerging();
+    GroupChannel channel() {
+        return bus.channel();
     }
 
     /** Stops without notifying the other nodes, as a crash of the process would. */

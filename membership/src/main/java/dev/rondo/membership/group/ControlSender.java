@@ -50,9 +50,9 @@ final class ControlSender implements AutoCloseable {
     }
 
     /** Sends a message soon. Replaces a waiting message of the same kind to the same member. */
-    void post(Address to, ControlMessage message) {
+    void post(Address to, ControlMessage message, boolean isReliable) {
         KindCase kind = message.getKindCase();
-        Lane lane = new Lane(to, !ControlCodec.isForOutsiders(message));
+        Lane lane = new Lane(to, isReliable);
         boolean[] first = new boolean[1];
         waiting.compute(lane, (same, queued) -> {
             first[0] = queued == null;

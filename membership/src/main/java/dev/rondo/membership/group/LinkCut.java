@@ -9,11 +9,11 @@ public enum LinkCut {
     /** Both directions are cut. */
     BOTH;
 
-    boolean cutsIncoming() {
+    public boolean cutsIncoming() {
         return this != OUTGOING;
     }
 
-    boolean cutsOutgoing() {
+    public boolean cutsOutgoing() {
         return this != INCOMING;
     }
 }

@@ -10,6 +10,7 @@ import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.AwayMember;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,12 +18,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -57,9 +57,10 @@ final class Membership implements AutoCloseable {
     /** 1.5 times the timeout of failure detection, in nanoseconds for each millisecond of that timeout. */
     private static final long ALONE_PER_HEARTBEAT_TIMEOUT_NS = 1_500_000;
 
+    private final NodeRuntime runtime;
     private final ClusterListener listener;
     private final Identity identity;
-    private final ScheduledThreadPoolExecutor executor;
+    private final ScheduledExecutorService executor;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final AtomicBoolean rejoining = new AtomicBoolean();
     private final Bus bus;
@@ -86,7 +87,7 @@ final class Membership implements AutoCloseable {
 
     // Confined to the membership thread.
     /** When the thread last woke up. All work until its next sleep uses this time. */
-    private long nowNs = System.nanoTime();
+    private long nowNs;
     /** When the thread must wake up at the latest. */
     private long dueNs = NOT_DUE;
 
@@ -109,8 +110,17 @@ final class Membership implements AutoCloseable {
     private @Nullable Future<?> alarm;
     private boolean refusedOnce;
 
-    /** Joins the bus; for the parameters see {@link Cluster#start(BusConfig, Member, SlotTable, ClusterListener)}. */
-    Membership(BusConfig config, Member self, SlotTable knownTable, ClusterListener listener) throws IOException {
+    /** Joins the bus; for the parameters see {@link Cluster#start}. */
+    Membership(
+            NodeRuntime runtime,
+            GroupChannel.Factory channels,
+            BusConfig config,
+            Member self,
+            SlotTable knownTable,
+            ClusterListener listener)
+            throws IOException {
+        this.runtime = runtime;
+        this.nowNs = runtime.nanoTime();
         this.listener = listener;
         this.self = self;
         this.settings = config.settings();
@@ -118,19 +128,13 @@ final class Membership implements AutoCloseable {
         this.reachable = List.of(self);
         this.told = reachable;
         this.clusterId = knownTable.clusterId();
-        this.coordinator = new Coordinator(config, knownTable, new SplittableRandom(), System::currentTimeMillis);
+        this.coordinator = new Coordinator(config, knownTable, runtime.newRandom(), runtime::wallMs);
         long aloneNs = config.heartbeatTimeoutMs() * ALONE_PER_HEARTBEAT_TIMEOUT_NS;
         this.membershipCheck = new MembershipCheck(identity, this::post, listener, this::apply, aloneNs);
         this.inbox = new ControlInbox(membershipCheck, this::wake);
-        this.executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "rondo-membership-" + config.busPort());
-            thread.setDaemon(true);
-            return thread;
-        });
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.executor = runtime.newScheduler("rondo-membership-" + config.busPort());
         try {
-            this.bus = new Bus(config, identity, inbox);
+            this.bus = new Bus(runtime, channels, config, identity, inbox);
         } catch (IOException e) {
             executor.shutdownNow();
             throw e;
@@ -170,7 +174,7 @@ final class Membership implements AutoCloseable {
     }
 
     void inventoryChanged() {
-        if (nextReport.request(System.nanoTime())) {
+        if (nextReport.request(runtime.nanoTime())) {
             wake();
         }
     }
@@ -243,7 +247,7 @@ final class Membership implements AutoCloseable {
     }
 
     void reportSoon() {
-        if (nextReport.requestUrgently(System.nanoTime())) {
+        if (nextReport.requestUrgently(runtime.nanoTime())) {
             wake();
         }
     }
@@ -275,7 +279,7 @@ final class Membership implements AutoCloseable {
     void crash() {
         closed = true;
         executor.shutdownNow();
-        bus.crash();
+        bus.channel().crash();
     }
 
     private void wake() {
@@ -295,7 +299,7 @@ final class Membership implements AutoCloseable {
         if (closed) {
             return; // new input only shows that this node leaves
         }
-        nowNs = System.nanoTime();
+        nowNs = runtime.nanoTime();
         long missedNs = dueNs == NOT_DUE ? 0 : nowNs - dueNs;
         if (missedNs > STANDSTILL_NS) {
             coordinator.stoodStill(missedNs);
@@ -349,20 +353,16 @@ final class Membership implements AutoCloseable {
                 "node {} goes on without this one, which hears it, and the bus does not bring them together;"
                         + " joining anew: {}",
                 missing.id(),
-                bus.state());
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        bus.rejoin();
-                    } catch (IOException | RuntimeException | Error e) {
-                        LOG.error("this node could not join anew; it tries again", e);
-                    } finally {
-                        rejoining.set(false);
-                    }
-                },
-                "rondo-bus-rejoin");
-        thread.setDaemon(true);
-        thread.start();
+                bus.channel().state());
+        runtime.spawn("rondo-bus-rejoin", () -> {
+            try {
+                bus.channel().rejoin();
+            } catch (IOException | RuntimeException | Error e) {
+                LOG.error("this node could not join anew; it tries again", e);
+            } finally {
+                rejoining.set(false);
+            }
+        });
     }
 
     private void takeView() {

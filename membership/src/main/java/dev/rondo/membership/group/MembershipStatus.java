@@ -1,6 +1,7 @@
 package dev.rondo.membership.group;
 
 import dev.rondo.membership.Identity;
+import dev.rondo.runtime.Copies;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -214,7 +215,7 @@ final class MembershipStatus {
             return new Step(Set.of(), Decision.NONE, 0, intervalNs - (nowNs - askedAtNs));
         }
         askedAtNs = nowNs;
-        return new Step(Set.copyOf(asked), Decision.NONE, 0, intervalNs);
+        return new Step(Copies.setOf(asked), Decision.NONE, 0, intervalNs);
     }
 
     private Step replaced(long trueAtNs, long nowNs) {

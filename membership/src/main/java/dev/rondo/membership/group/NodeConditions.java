@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -60,6 +61,6 @@ final class NodeConditions {
         return connected.stream()
                 .filter(each -> !each.equals(self) && of(each).condition() == condition)
                 .map(Identity::id)
-                .collect(Collectors.toUnmodifiableSet());
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 }

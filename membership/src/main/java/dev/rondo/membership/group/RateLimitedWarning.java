@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -13,13 +14,16 @@ public final class RateLimitedWarning {
 
     private static final long PAUSE_NS = TimeUnit.MINUTES.toNanos(1);
 
+    private final NodeRuntime runtime;
     private final Logger log;
     private final String what;
     private final AtomicLong count = new AtomicLong();
-    private final AtomicLong nextNs = new AtomicLong(System.nanoTime());
+    private final AtomicLong nextNs;
 
     /** Creates a counter. Its warnings start with {@code what}, followed by the number of events. */
-    public RateLimitedWarning(Logger log, String what) {
+    public RateLimitedWarning(NodeRuntime runtime, Logger log, String what) {
+        this.runtime = runtime;
+        this.nextNs = new AtomicLong(runtime.nanoTime());
         this.log = log;
         this.what = what;
     }
@@ -33,7 +37,7 @@ public final class RateLimitedWarning {
     public void happened(String example, @Nullable Throwable cause) {
         long total = count.incrementAndGet();
         long due = nextNs.get();
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         if (nowNs - due >= 0 && nextNs.compareAndSet(due, nowNs + PAUSE_NS)) {
             log.warn(what + ": " + total + " so far; the last: " + example, cause);
         } else {

@@ -1,5 +1,6 @@
 package dev.rondo.membership.group;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.locks.LockSupport;
 import org.jgroups.util.LazyThreadFactory;
 import org.slf4j.Logger;
@@ -30,7 +31,8 @@ final class RestartingThreads extends LazyThreadFactory {
 
     /** A task that restarts the given one as long as it ends with a failure. */
     static Runnable undying(Runnable task) {
-        RateLimitedWarning failures = new RateLimitedWarning(LOG, "failures of a thread that accepts bus connections");
+        RateLimitedWarning failures =
+                new RateLimitedWarning(NodeRuntime.system(), LOG, "failures of a thread that accepts bus connections");
         return () -> {
             boolean failed = true;
             while (failed) {

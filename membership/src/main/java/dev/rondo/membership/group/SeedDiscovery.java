@@ -2,6 +2,7 @@ package dev.rondo.membership.group;
 
 import dev.rondo.membership.group.ClusterBootstrap.Contact;
 import dev.rondo.membership.proto.Hello;
+import dev.rondo.runtime.NodeRuntime;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -68,10 +69,11 @@ public final class SeedDiscovery extends TCPPING {
     private final Map<PhysicalAddress, Contact> strangers = new ConcurrentHashMap<>();
 
     private final RateLimitedWarning callers =
-            new RateLimitedWarning(LOG, "refused callers that belong to another cluster");
+            new RateLimitedWarning(NodeRuntime.system(), LOG, "refused callers that belong to another cluster");
     private final RateLimitedWarning called =
-            new RateLimitedWarning(LOG, "ignoring nodes that belong to another cluster");
-    private final RateLimitedWarning clientPorts = new RateLimitedWarning(LOG, "ignoring wrong addresses of nodes");
+            new RateLimitedWarning(NodeRuntime.system(), LOG, "ignoring nodes that belong to another cluster");
+    private final RateLimitedWarning clientPorts =
+            new RateLimitedWarning(NodeRuntime.system(), LOG, "ignoring wrong addresses of nodes");
     private @Nullable Future<?> lookups;
     /** Nodes that were also starting when this one founded a cluster. */
     private volatile List<Address> awaited = List.of();

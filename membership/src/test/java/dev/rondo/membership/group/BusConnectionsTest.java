@@ -140,7 +140,7 @@ class BusConnectionsTest extends BusFixture {
         Node node = start(OPEN, other);
 
         for (int i = 0; i < 20; i++) {
-            node.bus.rejoin();
+            node.channel().rejoin();
             eventually(() -> node.members.size() == 2 && other.members.size() == 2);
         }
 
@@ -158,12 +158,12 @@ class BusConnectionsTest extends BusFixture {
             eventually(() -> node.heard.contains(big));
             assertTrue(node.bus.links().get(other.identity.id()).receivedBytes() > big.length());
         } finally {
-            other.bus.crash();
+            other.channel().crash();
         }
 
         eventually(() -> node.members.size() == 1);
         assertEquals(Set.of(other.identity), Set.copyOf(node.closed));
-        assertEquals(0, node.bus.refusedCalls());
+        assertEquals(0, node.channel().refusedCalls());
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -42,7 +43,11 @@ abstract class BusFixture {
         Node(BusConfig config) throws IOException {
             port = config.busPort();
             identity = Identity.of(LocalCluster.member(port, port));
-            bus = new Bus(config, identity, this);
+            bus = new Bus(NodeRuntime.system(), GroupChannel.jgroups(NodeRuntime.system()), config, identity, this);
+        }
+
+        JGroupsChannel channel() {
+            return (JGroupsChannel) bus.channel();
         }
 
         @Override

@@ -57,6 +57,6 @@ class ClusterMessagesTest {
         }
         FakeServer last = life;
         eventually(() -> cluster.isSettled(List.of(stays, last), 1));
-        eventually(() -> stays.cluster().connections() == 1);
+        eventually(() -> ((JGroupsChannel) stays.cluster().channel()).connections() == 1);
     }
 }

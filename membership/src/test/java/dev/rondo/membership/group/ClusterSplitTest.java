@@ -82,7 +82,7 @@ class ClusterSplitTest {
         List<FakeServer> servers = cluster.startNodes(3);
         cluster.reaches(() -> cluster.isSettled(servers, 1));
         servers.forEach(s -> s.node.mayLoseASplit = true);
-        servers.forEach(s -> s.cluster().stopMerging());
+        servers.forEach(s -> ((JGroupsChannel) s.cluster().channel()).stopMerging());
         FakeServer alone = servers.get(2);
         List<FakeServer> majority = servers.subList(0, 2);
         majority.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));

@@ -205,7 +205,8 @@ class ClusterTest {
         int port = cluster.freeBusPort();
         String seed = "127.0.0.1:" + servers.get(0).node.member.busPort();
         FakeServer twin = cluster.new FakeServer(LocalCluster.member(1, port));
-        try (Cluster started = Cluster.start(LocalCluster.config(port, List.of(seed)), twin.node.member, twin)) {
+        try (Cluster started =
+                LocalCluster.join(LocalCluster.config(port, List.of(seed)), twin.node.member, SlotTable.NONE, twin)) {
             twin.cluster = started;
             eventually(() -> !twin.refusals.isEmpty());
             String sentence = String.valueOf(twin.refusals.peek());
@@ -222,7 +223,8 @@ class ClusterTest {
         List<String> seeds = List.of("127.0.0.1:" + servers.get(0).node.member.busPort());
         int port = cluster.freeBusPort();
         FakeServer twin = cluster.new FakeServer(LocalCluster.member(1, port));
-        try (Cluster started = Cluster.start(LocalCluster.config(port, seeds), twin.node.member, twin)) {
+        try (Cluster started =
+                LocalCluster.join(LocalCluster.config(port, seeds), twin.node.member, SlotTable.NONE, twin)) {
             eventually(() -> !twin.refusals.isEmpty());
 
             int third = cluster.freeBusPort(); // its joining causes several tables, which go to the whole view
@@ -296,8 +298,9 @@ class ClusterTest {
         int port = cluster.freeBusPort();
         FakeServer stranger = cluster.new FakeServer(LocalCluster.member(3, port));
         BusConfig config = with.apply(LocalCluster.config(port, List.of(seed)));
-        return String.valueOf(
-                assertThrows(IOException.class, () -> Cluster.start(config, stranger.node.member, stranger))
-                        .getMessage());
+        return String.valueOf(assertThrows(
+                        IOException.class,
+                        () -> LocalCluster.join(config, stranger.node.member, SlotTable.NONE, stranger))
+                .getMessage());
     }
 }

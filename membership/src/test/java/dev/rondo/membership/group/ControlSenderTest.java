@@ -53,8 +53,8 @@ class ControlSenderTest {
             sent.add(kind(message));
         };
         try (ControlSender controlSender = new ControlSender(full, "test")) {
-            controlSender.post(TO, TABLE);
-            controlSender.post(TO, ControlCodec.membershipQuery(0, 0));
+            controlSender.post(TO, TABLE, true);
+            controlSender.post(TO, ControlCodec.membershipQuery(0, 0), false);
             untilSent(KindCase.MEMBERSHIP_QUERY);
             assertEquals(List.of(KindCase.MEMBERSHIP_QUERY), List.copyOf(sent));
 
@@ -74,11 +74,11 @@ class ControlSenderTest {
             sent.add(kind(message));
         };
         try (ControlSender controlSender = new ControlSender(slow, "test")) {
-            controlSender.post(TO, ControlCodec.reportRequest(1, 0));
+            controlSender.post(TO, ControlCodec.reportRequest(1, 0), true);
             waiting.await();
-            controlSender.post(TO, ControlCodec.reportRequest(2, 0));
-            controlSender.post(TO, ControlCodec.reportRequest(3, 0));
-            controlSender.post(TO, TABLE);
+            controlSender.post(TO, ControlCodec.reportRequest(2, 0), true);
+            controlSender.post(TO, ControlCodec.reportRequest(3, 0), true);
+            controlSender.post(TO, TABLE, true);
             room.countDown();
             untilSent(KindCase.TABLE);
             assertEquals(
@@ -102,9 +102,9 @@ class ControlSenderTest {
                 sent.add(kind(message));
             };
             try (ControlSender controlSender = new ControlSender(failing, "test")) {
-                controlSender.post(TO, ControlCodec.reportRequest(1, 0));
+                controlSender.post(TO, ControlCodec.reportRequest(1, 0), true);
                 untilSent(KindCase.REPORT_REQUEST);
-                controlSender.post(TO, TABLE);
+                controlSender.post(TO, TABLE, true);
                 untilSent(KindCase.TABLE);
                 assertTrue(sent.contains(KindCase.TABLE));
             }

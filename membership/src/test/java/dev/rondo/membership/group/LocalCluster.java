@@ -10,6 +10,7 @@ import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.SimulatedCluster;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -242,7 +243,7 @@ final class LocalCluster implements AutoCloseable {
         FakeServer server = new FakeServer(member);
         running.put(member.id(), server);
         try {
-            server.cluster = Cluster.start(config, member, known, server);
+            server.cluster = join(config, member, known, server);
         } catch (IOException e) {
             running.remove(member.id(), server);
             throw e;
@@ -349,5 +350,10 @@ final class LocalCluster implements AutoCloseable {
 
     private static List<String> shortIds(List<Member> members) {
         return members.stream().map(each -> each.id().hex().substring(0, 4)).toList();
+    }
+
+    static Cluster join(BusConfig config, Member self, SlotTable known, ClusterListener listener) throws IOException {
+        NodeRuntime runtime = NodeRuntime.system();
+        return Cluster.start(runtime, GroupChannel.jgroups(runtime), config, self, known, listener);
     }
 }

@@ -89,7 +89,8 @@ class UntrustedPeersTest extends BusFixture {
         Node node = start(SECRET);
         Node other = start(SECRET, node);
         eventually(() -> node.members.size() == 2);
-        Message farewell = request(GMS.GmsHeader.LEAVE_REQ, node.bus.address(other.identity));
+        Message farewell = request(
+                GMS.GmsHeader.LEAVE_REQ, ((JGroupsChannel.JGroupsPeer) node.bus.address(other.identity)).address());
         try (Intruder intruder = forger(node, ports.freeBusPort())) {
             intruder.say(farewell);
             intruder.awaitHangup();
@@ -155,7 +156,7 @@ class UntrustedPeersTest extends BusFixture {
             intruder.raw(ByteBuffer.allocate(8).putInt(100_000_000).array());
             intruder.awaitHangup();
         }
-        assertEquals(1, node.bus.refusedCalls());
+        assertEquals(1, node.channel().refusedCalls());
     }
 
     @Test
@@ -165,7 +166,7 @@ class UntrustedPeersTest extends BusFixture {
         member.raw(Arrays.copyOf(new byte[] {23, 3, 3, 0, 40}, 45));
         member.say(words("behind the forgery"));
         member.awaitHangup();
-        eventually(() -> node.bus.refusedCalls() == 1);
+        eventually(() -> node.channel().refusedCalls() == 1);
         assertEquals(List.of(), List.copyOf(node.heard));
     }
 
@@ -184,7 +185,7 @@ class UntrustedPeersTest extends BusFixture {
             stranger.greet(hello);
             assertThrows(IOException.class, () -> stranger.prove(SECRET, 1));
         }
-        assertEquals(3, node.bus.refusedCalls());
+        assertEquals(3, node.channel().refusedCalls());
     }
 
     @Test
@@ -238,7 +239,7 @@ class UntrustedPeersTest extends BusFixture {
             if (replayAHello) {
                 strangers.get(i).greet(SECRET.hello());
             }
-            assertTrue(node.bus.connections() <= BusServerSocket.MAX_UNPROVEN);
+            assertTrue(node.channel().connections() <= BusServerSocket.MAX_UNPROVEN);
         }
 
         Node other = start(SECRET, node);

@@ -2,6 +2,7 @@ package dev.rondo.server;
 
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
@@ -40,7 +41,7 @@ public final class RondoServer implements AutoCloseable {
     }
 
     static RondoServer start(Config config, TestHooks hooks) throws StartException {
-        return new RondoServer(NodeLifecycle.start(config, hooks));
+        return new RondoServer(NodeLifecycle.start(Platform.system(), config, hooks));
     }
 
     /** The port that clients without TLS connect to. If there is none, the port with TLS. */

@@ -1,6 +1,7 @@
 package dev.rondo.server;
 
 import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.Config;
@@ -99,7 +100,7 @@ public final class RondoServerBuilder {
             config.correct(Config.SAVE, SavePoints.NONE); // nobody could read the snapshot
         }
         try {
-            NodeLifecycle node = NodeLifecycle.prepare(config, hooks, System.nanoTime());
+            NodeLifecycle node = NodeLifecycle.prepare(Platform.system(), config, hooks, System.nanoTime());
             node.whenStopped(() -> delete(folder));
             node.open();
             return new RondoServer(node);

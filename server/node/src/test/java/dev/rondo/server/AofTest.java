@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
@@ -288,7 +289,8 @@ class AofTest {
         }
         Path failed = file("incr.aof");
         AofDirectory directory = AofDirectory.open(folder, "appendonlydir", "appendonly.aof");
-        try (AofWriter writer = AofWriter.start(directory.continueIncrement(), FsyncPolicy.NO, 1000, () -> {})) {
+        try (AofWriter writer =
+                AofWriter.start(NodeRuntime.system(), directory.continueIncrement(), FsyncPolicy.NO, 1000, () -> {})) {
             writer.append(0, 1, i -> {
                 throw new OutOfMemoryError("test");
             });

@@ -61,11 +61,7 @@ final class GatewayCluster implements AutoCloseable {
         return PlainNode.clusterOfOne(Stream.concat(own, Stream.of(common)).toArray(String[]::new));
     }
 
-    /** Starts another node, and waits until it serves slots and none moves. The caller closes it. */
-    PlainNode join() {
-        return join(0);
-    }
-
+    /** Starts another node, and waits until it serves slots and none moves. */
     private PlainNode join(int gatewayPort) {
         PlainNode node = new PlainNode(directives("join", seed, "gateway-port", Integer.toString(gatewayPort)));
         eventually(() -> figure(node, "cluster_slots_primary") > 0 && node.isWhole() && near.isWhole());

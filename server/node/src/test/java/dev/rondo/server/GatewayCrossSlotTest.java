@@ -1,10 +1,10 @@
 package dev.rondo.server;
 
 import static dev.rondo.server.GatewayCluster.ask;
+import static dev.rondo.server.GatewayCluster.eventually;
 import static dev.rondo.server.GatewayCluster.expectError;
 import static dev.rondo.server.GatewayCluster.keyOf;
 import static dev.rondo.server.GatewayCluster.words;
-import static dev.rondo.server.RestartingNodes.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

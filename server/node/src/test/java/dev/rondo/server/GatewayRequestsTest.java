@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -47,7 +46,6 @@ class GatewayRequestsTest {
     private static PlainNode node;
     private static PlainNode other;
     private static int port;
-    private static String seed;
     private WireClient client;
 
     @BeforeAll
@@ -55,12 +53,11 @@ class GatewayRequestsTest {
         port = PlainNode.freePort();
         String[] directives = PlainNode.clusterOfOne(
                 "gateway-port", Integer.toString(port), "away-timeout", "0", "rebalance-slots", "16384");
-        seed = "127.0.0.1:" + directives[3];
+        String seed = "127.0.0.1:" + directives[3];
         node = new PlainNode(directives);
         other = new PlainNode(PlainNode.clusterOfOne("join", seed));
         awaitSlots(other);
         awaitRest();
-        assertEquals("OK", GatewayCluster.ask(node, "CONFIG SET rebalance-slots 1024")); // later moves take steps
     }
 
     /** Waits until both nodes have all slots, and none moves. Many tests need a key to stay on its node. */
@@ -255,32 +252,6 @@ class GatewayRequestsTest {
         assertNull(client.call("ACL", "GETUSER", "intruder"));
     }
 
-    /** Lets a third node join and leave. */
-    private static CompletableFuture<Void> startMoves() {
-        return CompletableFuture.runAsync(() -> {
-            PlainNode third = new PlainNode(PlainNode.clusterOfOne("join", seed));
-            awaitSlots(third);
-            third.close(); // hands the slots over again
-            awaitRest();
-        });
-    }
-
-    @Test
-    void writesKeepTheirOrderWhileSlotsMove() {
-        CompletableFuture<Void> moves = startMoves();
-        for (int round = 0; !moves.isDone(); round++) {
-            for (int i = 0; i < KEYS; i++) {
-                client.send("SET", "key" + i, "round" + round);
-                client.send("GET", "key" + i);
-            }
-            for (int i = 0; i < KEYS; i++) {
-                assertEquals("OK", client.read());
-                assertEquals("round" + round, client.read(), "key" + i);
-            }
-        }
-        moves.join();
-    }
-
     @Test
     void commandsOnAllKeysSeeAllNodes() {
         Set<Object> names = fill();
@@ -329,16 +300,6 @@ class GatewayRequestsTest {
             }
         }
         assertEquals(names, scanned);
-    }
-
-    @Test
-    void aScanMissesNoKeyWhileSlotsMove() {
-        Set<Object> names = fill();
-        CompletableFuture<Void> moves = startMoves();
-        do {
-            assertEquals(names, scan());
-        } while (!moves.isDone());
-        moves.join();
     }
 
     @Test

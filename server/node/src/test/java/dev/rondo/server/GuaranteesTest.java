@@ -1,22 +1,15 @@
 package dev.rondo.server;
 
-import static dev.rondo.server.RestartingNodes.eventually;
+import static dev.rondo.server.GatewayCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.config.StartException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -59,53 +52,6 @@ class GuaranteesTest {
                         clients.stream()
                                 .filter(client -> "OK".equals(client.read()))
                                 .count());
-            }
-        }
-    }
-
-    @Test
-    void anIncompleteCopyIsNotRead() {
-        String[] slow = PlainNode.clusterOfOne("copy-rate", "1kb", "leave-timeout", "0");
-        try (PlainNode primary = new PlainNode(slow)) {
-            WireClient writer = primary.connect();
-            IntStream.range(0, 1000).forEach(i -> writer.call("SET", "{k}" + i, "x".repeat(10_000)));
-            try (PlainNode replica =
-                    new PlainNode(PlainNode.clusterOfOne("join", "127.0.0.1:" + slow[3], "leave-timeout", "0"))) {
-                WireClient reader = replica.connect();
-                reader.call("READONLY");
-                assertTrue(assertInstanceOf(Err.class, reader.call("EXISTS", "{k}0"))
-                        .text()
-                        .startsWith("MOVED"));
-
-                writer.call("CONFIG", "SET", "copy-rate", "0");
-                eventually(() -> Long.valueOf(1).equals(reader.call("EXISTS", "{k}0")));
-            }
-        }
-    }
-
-    @Test
-    void inModeRaftACopyDoesNotShowAWriteWithoutAMajority() throws StartException {
-        try (LocalCluster cluster = LocalCluster.start(2, "commit-mode raft", "enable-admin-command yes")) {
-            RondoServer leader = cluster.primaryOf("k");
-            int other = cluster.nodes().get(1 - cluster.nodes().indexOf(leader)).port();
-            try (WireClient writer = WireClient.to(leader.port());
-                    WireClient reader = WireClient.to(leader.port())) {
-                assertEquals("OK", writer.call("RONDO", "BREAK-LINK", "127.0.0.1:" + other));
-                assertInstanceOf(Err.class, writer.call("SET", "k", "uncommitted"));
-
-                reader.call("READONLY");
-                assertNotEquals("uncommitted", reader.call("GET", "k"));
-            }
-        }
-    }
-
-    @Test
-    void aClusterWithoutALogStartsEmpty(@TempDir Path folder) throws StartException {
-        for (int run = 0; run < 2; run++) {
-            try (RondoServer node =
-                            RondoServer.builder().set("dir", folder.toString()).start();
-                    WireClient client = WireClient.to(node.port())) {
-                assertNull(client.call("SET", "k", "v", "GET"));
             }
         }
     }

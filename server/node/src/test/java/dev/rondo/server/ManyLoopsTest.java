@@ -1,6 +1,6 @@
 package dev.rondo.server;
 
-import static dev.rondo.server.RestartingNodes.eventually;
+import static dev.rondo.server.GatewayCluster.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.process.SeparateJvm;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +31,10 @@ class OptionalLibrariesTest {
         public static void main(String[] args) throws Exception {
             try (LocalCluster cluster = LocalCluster.start(1);
                     RespClient client = RespClient.connect(
-                            "127.0.0.1", cluster.nodes().get(0).port(), 30_000)) {
+                            Sockets.system(),
+                            "127.0.0.1",
+                            cluster.nodes().get(0).port(),
+                            30_000)) {
                 client.command("CONFIG", "SET", "loglevel", "verbose");
                 client.command("SET", "hello", "world");
             }

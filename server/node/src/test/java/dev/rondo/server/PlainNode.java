@@ -10,7 +10,6 @@ import dev.rondo.server.config.StartException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** A plain server inside the test, on a free port, with a folder of its own, and the clients that a test opened. */
@@ -56,12 +55,6 @@ public final class PlainNode implements AutoCloseable {
     /** A node that takes the time from this clock. */
     public static PlainNode withClock(Clock clock) {
         return with(TestHooks.NONE.withClock(clock));
-    }
-
-    /** Starts a cluster. A node that stops uses this clock to decide how long it redirects clients. */
-    public static LocalCluster clusterWithRedirectTime(LongSupplier nanoTime, int size, String... directives)
-            throws StartException {
-        return LocalCluster.start(TestHooks.NONE.withRedirectTime(nanoTime), size, directives);
     }
 
     /** Starts a node with what a configuration file says. */

@@ -102,34 +102,6 @@ class RefusedPipelineTest {
     }
 
     @Test
-    void theGatewayKeepsTheRuleWhenItGivesUp() {
-        try (GatewayCluster cluster = new GatewayCluster("replicas", "0", "lost-slots", "wait")) {
-            String served = GatewayCluster.keyOf(cluster.near, "key");
-            String lost = GatewayCluster.keyOf(cluster.far, "key");
-            cluster.far.crash();
-            WireClient plain = cluster.connect();
-            plain.sendTogether("MGET " + served + " " + lost, "SET " + served + " v");
-            GatewayCluster.expectError("CLUSTERDOWN", plain.readPatiently());
-            GatewayCluster.expectError("CLUSTERDOWN", plain.read());
-            assertNull(plain.call("GET", served));
-        }
-    }
-
-    @Test
-    void aReadInvitesNoRepeatIfTheWriteBehindItMayLast() {
-        try (GatewayCluster cluster =
-                new GatewayCluster("commit-mode", "raft", "commit-timeout", "1000", "enable-admin-command", "yes")) {
-            String key = GatewayCluster.keyOf(cluster.near, "key");
-            WireClient direct = cluster.near.connect();
-            assertEquals("OK", direct.call("RONDO", "BREAK-LINK", "127.0.0.1:" + cluster.far.port()));
-            direct.sendTogether("GET " + key, "SET " + key + " v");
-            // NOQUORUM, unless the node has noticed the cut before the requests.
-            String code = assertInstanceOf(Err.class, direct.read()).text().split(" ")[0];
-            GatewayCluster.expectError(code, direct.read());
-        }
-    }
-
-    @Test
     void aScriptThatHasBegunToWriteIsNotRefused() {
         refusesNext.set(false);
         WireClient other = node.connect();

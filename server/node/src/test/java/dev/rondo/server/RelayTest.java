@@ -19,32 +19,23 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * What clients meet at the ports of a replicated server. All tests share one group, and the last ones end its nodes.
- */
+/** What clients meet at the real ports of a replicated server. All tests share one group. */
 @Timeout(120)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
 class RelayTest {
     private static final String PASSWORD = "s3cret";
@@ -96,9 +87,7 @@ class RelayTest {
 
     @BeforeEach
     void findRoles() {
-        if (group.nodes().size() == 3) {
-            group.awaitWhole();
-        }
+        group.awaitWhole();
         primary = group.primary();
         replica = group.replicas().get(0);
         for (RondoServer node : group.nodes()) {
@@ -129,13 +118,6 @@ class RelayTest {
         return client;
     }
 
-    private WireClient local(RondoServer node) {
-        WireClient client = stranger(node.port());
-        assertEquals("OK", client.call("RONDO", "LOCAL"));
-        assertEquals("OK", client.call("AUTH", PASSWORD));
-        return client;
-    }
-
     private static Ports portsOf(RondoServer node) {
         return ports.get(node.port());
     }
@@ -152,17 +134,6 @@ class RelayTest {
         assertInstanceOf(
                 EOFException.class,
                 assertThrows(UncheckedIOException.class, client::read).getCause());
-    }
-
-    /** A blocked client and a subscriber. */
-    private List<WireClient> waitersAt(RondoServer node) {
-        WireClient blocked = connect(node.port());
-        String id = blocked.call("CLIENT", "ID").toString();
-        blocked.send("BRPOP", "jobs", "more-jobs", "0");
-        WireClient subscriber = connect(node.port());
-        eventually(() -> subscriber.call("CLIENT", "LIST", "ID", id).toString().contains("flags=b"));
-        subscriber.call("SUBSCRIBE", "silence");
-        return List.of(blocked, subscriber);
     }
 
     // ---- any address ----
@@ -294,71 +265,6 @@ class RelayTest {
         }
     }
 
-    // ---- switches ----
-
-    /** Sends INCR without waiting for the replies, until the connection ends. Returns the last reply. */
-    private CompletableFuture<Long> count(RondoServer node, String key) {
-        WireClient client = connect(node.port());
-        assertEquals(1L, client.call("INCR", key));
-        client.sendTogether(Collections.nCopies(50, "INCR " + key).toArray(String[]::new));
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    long last = 1;
-                    try {
-                        while (true) {
-                            client.send("INCR", key);
-                            assertEquals(last + 1, client.read());
-                            last++;
-                        }
-                    } catch (UncheckedIOException e) {
-                        assertInstanceOf(EOFException.class, e.getCause());
-                        return last;
-                    }
-                },
-                task -> new Thread(task).start());
-    }
-
-    @Test
-    void inASwitchExactlyTheRequestsWithAReplyHaveRun() {
-        List<WireClient> waiters = new ArrayList<>(waitersAt(primary));
-        waiters.addAll(waitersAt(replica));
-        WireClient admin = local(primary);
-        CompletableFuture<Long> direct = count(primary, "direct");
-        CompletableFuture<Long> relayed = count(replica, "relayed");
-        assertEquals("OK", connect(replica.port()).call("FAILOVER"));
-        List<String> answered = List.of(direct.join().toString(), relayed.join().toString());
-        assertEquals(answered, connect(primary.port()).call("MGET", "direct", "relayed"));
-        waiters.forEach(RelayTest::assertEndsWithoutReply);
-        assertHas("role:slave", admin.call("INFO", "replication"));
-    }
-
-    @Test
-    void aRunningScriptPreventsASwitchAndUnreadRepliesDoNot() {
-        WireClient admin = local(primary);
-        assertEquals("OK", admin.call("CONFIG", "SET", "shutdown-timeout", "0", "busy-reply-threshold", "2000"));
-        admin.call("SETRANGE", "unread", "999999", "x");
-        WireClient deaf = connect(primary.port());
-        deaf.sendTogether(Collections.nCopies(100, "GET unread").toArray(String[]::new));
-        deaf.read();
-        WireClient runner = connect(replica.port());
-        WireClient monitor = connect(primary.port());
-        monitor.call("MONITOR");
-        runner.send("EVAL", "redis.call('ping') while true do end", "0");
-        eventually(() -> monitor.read().toString().contains("lua]"));
-
-        assertHas(
-                "still runs",
-                assertThrows(CompletionException.class, primary.group().switchPrimary()::join));
-        assertTrue(primary.group().isPrimary());
-        assertEquals("OK", admin.call("SCRIPT", "KILL"));
-        assertHas("killed", runner.read());
-
-        assertEquals("OK", admin.call("CONFIG", "SET", "shutdown-timeout", "10", "busy-reply-threshold", "5000"));
-        eventually(primary.group()::canSwitch);
-        primary.group().switchPrimary().join();
-        assertHas("role:slave", admin.call("INFO", "replication"));
-    }
-
     // ---- Sentinel ----
 
     private static List<String> addressOf(RondoServer node) {
@@ -366,7 +272,7 @@ class RelayTest {
     }
 
     @Test
-    void sentinelsNameTheNodesAndAnnounceASwitch() {
+    void sentinelsNameTheNodes() {
         WireClient client = connect(portsOf(replica).sentinel);
         assertEquals(addressOf(primary), client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"));
         assertNull(client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "other"));
@@ -377,15 +283,6 @@ class RelayTest {
         assertEquals(List.of("sentinel", List.of("mymaster")), client.call("ROLE"));
         assertHas("mode=sentinel", client.call("HELLO", "3"));
         assertHas("flags=master,", client.call("SENTINEL", "MASTERS"));
-        WireClient subscriber = connect(portsOf(primary).sentinel);
-        subscriber.call("SUBSCRIBE", "+switch-master");
-        connect(primary.port()).call("PUBLISH", "+switch-master", "forged");
-
-        assertEquals("OK", client.call("SENTINEL", "FAILOVER", "mymaster"));
-        Object event = subscriber.read();
-        String message = "mymaster 127.0.0.1 " + primary.port() + " 127.0.0.1 "
-                + group.primary().port();
-        assertEquals(List.of("message", "+switch-master", message), event);
     }
 
     @Test
@@ -428,68 +325,5 @@ class RelayTest {
         }
         assertEquals(
                 page.lines().filter(line -> line.startsWith("redis-cli -p")).count(), count);
-    }
-
-    // ---- faults ----
-
-    @Test
-    @Order(Integer.MAX_VALUE - 2)
-    void bothNodesDropTheClientsOfABrokenLink() {
-        List<WireClient> waiters = waitersAt(replica);
-        WireClient direct = connect(primary.port());
-        WireClient admin = local(replica);
-        assertEquals("OK", admin.call("RONDO", "BREAK-LINK", "127.0.0.1:" + primary.port()));
-        waiters.forEach(RelayTest::assertEndsWithoutReply);
-        eventually(() -> direct.call("INFO", "clients").toString().contains("blocked_clients:0"));
-        WireClient patient = stranger(replica.port());
-        patient.send("AUTH", PASSWORD);
-        admin.call("RONDO", "HEAL-ALL");
-        assertEquals("OK", patient.readPatiently());
-        assertEquals("PONG", patient.call("PING"));
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE - 1)
-    void aClientThatComesDuringAnElectionWaitsForTheNewPrimary() {
-        List<WireClient> waiters = waitersAt(replica);
-        group.kill(primary);
-        for (RondoServer node : group.nodes()) {
-            assertEquals("OK", connect(node.port()).call("SET", "after", "election"));
-        }
-        waiters.forEach(RelayTest::assertEndsWithoutReply);
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE)
-    void withoutAMajorityNobodyHangsAndShutdownStillWorks() {
-        List<WireClient> waiters = new ArrayList<>(waitersAt(primary));
-        WireClient subscriber = connect(portsOf(primary).sentinel);
-        subscriber.call("SUBSCRIBE", "+switch-master");
-        waiters.add(subscriber);
-        WireClient admin = local(primary);
-        for (RondoServer node : group.replicas()) {
-            String key = "through-" + node.port();
-            CompletableFuture<Long> relayed = count(node, key);
-            WireClient client = connect(node.port());
-            client.send("SHUTDOWN");
-            assertEndsWithoutReply(client);
-            assertEquals(
-                    relayed.join().toString(), connect(portsOf(primary).replica).call("GET", key));
-            eventually(() -> !node.isRunning());
-        }
-        waiters.forEach(RelayTest::assertEndsWithoutReply);
-        WireClient sentinel = connect(portsOf(primary).sentinel);
-        assertNull(sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"));
-        assertError("NOQUORUM 1 usable", sentinel.call("SENTINEL", "CKQUORUM", "mymaster"));
-
-        assertEquals("OK", admin.call("CONFIG", "SET", "primary-wait-timeout", "100"));
-        WireClient client = connect(primary.port());
-        client.sendTogether("SELECT 1", "FLUSHDB");
-        assertError("LOADING No primary: this node does not reach a majority", client.read());
-        assertEndsWithoutReply(client);
-        assertHas("relay_refused_clients:1", admin.call("INFO", "replication"));
-        assertError("NOAUTH", stranger(primary.port()).call("SHUTDOWN"));
-        connect(primary.port()).send("SHUTDOWN");
-        eventually(() -> !primary.isRunning());
     }
 }

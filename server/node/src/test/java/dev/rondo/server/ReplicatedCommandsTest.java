@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,15 +21,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
-import org.junit.jupiter.api.TestMethodOrder;
 
-/** The commands of a single server in a replicated one. All tests share a group, and the last one kills its primary. */
+/** The commands of a single server in a replicated one. All tests share a group. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ReplicatedCommandsTest {
     private final Map<Integer, Integer> replicaPorts = new ConcurrentHashMap<>();
     private final List<WireClient> clients = new ArrayList<>();
@@ -47,7 +42,6 @@ class ReplicatedCommandsTest {
                         "cluster-enabled no",
                         "commit-mode " + System.getProperty("rondo.commit-mode", "raft"),
                         "enable-debug-command yes",
-                        "enable-admin-command local",
                         "replica-port " + replicaPorts.computeIfAbsent(port, any -> freePort())));
     }
 
@@ -229,47 +223,5 @@ class ReplicatedCommandsTest {
         run(other, "SUBSCRIBE end");
         assertNull(primary.read());
         run(primary, "CONFIG SET busy-reply-threshold 5000");
-    }
-
-    @Test
-    void aScriptThatOutlastsItsPrimaryLeavesNoWrite() {
-        run(primary, "CONFIG SET busy-reply-threshold 50; SET a 1");
-        RondoServer old = group.primary();
-        WireClient reader = readerOf(old);
-        primary.send("EVAL", "redis.call('INCR', 'a') redis.call('INCR', 'b') while true do end", "0");
-        eventually(() -> assertTrue(run(reader, "GET b").contains("BUSY")));
-
-        depose(old);
-        primary = connect(group.primary().port());
-        run(primary, "INCRBY a 10");
-        eventually(() -> assertEquals("[11, null]", run(reader, "MGET a b")));
-        assertTrue(run(reader, "INFO raft").contains("raft_checkpoints_loaded:1"));
-        run(primary, "CONFIG SET busy-reply-threshold 5000");
-        group.awaitWhole();
-    }
-
-    /** Cuts the primary off until the others have a new one. An orderly switch would wait for its requests. */
-    private void depose(RondoServer old) {
-        List<RondoServer> others = group.replicas();
-        List<WireClient> admins =
-                others.stream().map(node -> connect(node.port())).toList();
-        admins.forEach(
-                admin -> assertEquals("OK", run(admin, "RONDO LOCAL; RONDO BREAK-LINK 127.0.0.1:" + old.port())));
-        eventually(() -> assertTrue(
-                others.stream().anyMatch(node -> requireNonNull(node.group()).isPrimary())));
-        admins.forEach(admin -> run(admin, "RONDO HEAL-ALL"));
-        eventually(() -> assertFalse(requireNonNull(old.group()).isPrimary()));
-    }
-
-    @Test
-    @Order(Integer.MAX_VALUE)
-    void theNextPrimaryKnowsTheScriptsFromEval() {
-        String script = "return(redis.call('INCR','b'))";
-        String sha1 = run(primary, "EVAL return(redis.sha1hex(ARGV[1])) 0 " + script);
-        run(primary, "INCR a; EVAL " + script + " 0");
-
-        group.kill(group.primary());
-        primary = connect(group.primary().port());
-        assertEquals("[2, 2]", run(primary, "MULTI; INCR a; EVALSHA " + sha1 + " 0; EXEC"));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Databases;
@@ -84,7 +85,8 @@ class UnloadableValuesTest {
             run(node.connect(), "SET b x; TAPE.ADD c" + unloadable + "; TAPE.ADD d" + unloadable + "; SET a y; SAVE");
         }
         Path file = folder.resolve("dump.rdb");
-        Databases ofCheckpoint = new Databases(1, Slot.Role.PRIMARY, new DataTypes(List.of(TapeType.TAPE)));
+        Databases ofCheckpoint =
+                new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, new DataTypes(List.of(TapeType.TAPE)));
         KeyspaceFile.read(file, ofCheckpoint, 0);
         assertEquals(2, ofCheckpoint.memory().quarantined().keys());
         try (PlainNode node = PlainNode.with(WITH_TAPES, directives)) {

@@ -1,9 +1,8 @@
 package dev.rondo.compat.chaos;
 
-import dev.rondo.compat.chaos.check.History;
-import dev.rondo.compat.chaos.check.Verdict;
 import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.load.Stock;
+import dev.rondo.compat.checks.ClusterChecks;
 import dev.rondo.compat.testkit.resp.RespConnection;
 
 /** Keys that fill the memory of the nodes during a run. No fault may cost any of them, or cause an OOM error. */
@@ -40,14 +39,14 @@ final class Ballast {
     }
 
     /** Must be called while the cluster is whole. */
-    void check(History history, Verdict verdict) {
+    void check(ClusterChecks checks) {
         String flaw = stock.flaw(cluster);
         if (!flaw.isEmpty()) {
-            verdict.keysLost(flaw);
+            checks.verdict().keysLost(flaw);
         }
-        long errors = history.count("OOM");
+        long errors = checks.errors("OOM");
         if (errors > reportedErrors) {
-            verdict.outOfMemory(errors - reportedErrors);
+            checks.verdict().outOfMemory(errors - reportedErrors);
             reportedErrors = errors;
         }
     }

@@ -1,22 +1,23 @@
 package dev.rondo.compat.chaos;
 
-import dev.rondo.compat.chaos.check.Probing;
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Settings;
-import dev.rondo.compat.chaos.fault.ChaosCluster;
-import dev.rondo.compat.chaos.fault.Copies;
-import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.LoopDisk;
 import dev.rondo.compat.chaos.fault.Loopback;
 import dev.rondo.compat.chaos.fault.Namespaces;
 import dev.rondo.compat.chaos.fault.Network;
-import dev.rondo.compat.chaos.scenario.ScenarioKind;
+import dev.rondo.compat.chaos.fault.Scheduler;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.Settings;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.checks.scenario.ScenarioKind;
 import dev.rondo.compat.testkit.RondoNodes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -73,7 +74,7 @@ public final class Chaos implements Callable<Integer> {
     private long seed = ThreadLocalRandom.current().nextLong(1_000_000_000L);
 
     @Option(names = "--mode", description = "the commit mode: async, replica or raft (default: ${DEFAULT-VALUE})")
-    private String mode = "async";
+    private Mode mode = Mode.ASYNC;
 
     @Option(names = "--replicated", description = "test a replicated server, and not a sharded cluster")
     private boolean isReplicated;
@@ -93,12 +94,14 @@ public final class Chaos implements Callable<Integer> {
     @Option(
             names = "--faults",
             split = ",",
+            completionCandidates = FaultNames.class,
             description = "which faults: ${COMPLETION-CANDIDATES}" + " (default: all that the mode can survive)")
     private @Nullable List<FaultKind> faults;
 
     @Option(
             names = "--scenarios",
             split = ",",
+            completionCandidates = ScenarioNames.class,
             description = "what further clients do, at main ports and gateways: ${COMPLETION-CANDIDATES}"
                     + " (default: all that the mode supports)")
     private @Nullable List<ScenarioKind> scenarios;
@@ -125,6 +128,26 @@ public final class Chaos implements Callable<Integer> {
 
     @Option(names = "--inside", hidden = true, description = "the namespaces in which this process runs already")
     private @Nullable String inside;
+
+    /** The faults that {@code --help} lists. */
+    static final class FaultNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return Scheduler.kindsFor(Form.REPLICATED, Mode.RAFT, false).stream()
+                    .map(Enum::name)
+                    .iterator();
+        }
+    }
+
+    /** The scenarios that {@code --help} lists. */
+    static final class ScenarioNames implements Iterable<String> {
+        @Override
+        public Iterator<String> iterator() {
+            return ScenarioKind.usualFor(Form.REPLICATED, Mode.RAFT).stream()
+                    .map(Enum::name)
+                    .iterator();
+        }
+    }
 
     public static void main(String[] args) {
         Chaos chaos = new Chaos();
@@ -162,7 +185,7 @@ public final class Chaos implements Callable<Integer> {
             return 2;
         }
         double seconds = times == null ? minutes * 60 : times * FAULT_SECONDS;
-        long historyMb = mode.equals("raft") ? Math.round(seconds * opsPerSecond * OPERATION_BYTES) >> 20 : 0;
+        long historyMb = mode == Mode.RAFT ? Math.round(seconds * opsPerSecond * OPERATION_BYTES) >> 20 : 0;
         if (inside == null && historyMb > Runtime.getRuntime().maxMemory() >> 20) {
             System.err.println(
                     "chaos: checking such a long run needs more memory; set RONDO_JAVA_OPTS=-Xmx" + historyMb + "m");
@@ -170,9 +193,6 @@ public final class Chaos implements Callable<Integer> {
         }
         if (hasAof) {
             directives.addAll(List.of("--appendonly", "yes"));
-        }
-        if (isReplicated) {
-            directives.addAll(ChaosCluster.REPLICATED);
         }
         if (inside != null) {
             ProcessHandle.current().parent().ifPresent(parent -> parent.onExit().thenRun(() -> System.exit(3)));
@@ -189,20 +209,24 @@ public final class Chaos implements Callable<Integer> {
         return run(new Loopback(nodes + 1));
     }
 
+    private Form form() {
+        return isReplicated ? Form.REPLICATED : Form.SHARDED;
+    }
+
     private Set<FaultKind> possibleFaults() {
-        return isReplicated ? EnumSet.allOf(FaultKind.class) : FaultKind.allFor(mode, hasAof);
+        return Scheduler.kindsFor(form(), mode, hasAof);
     }
 
     private Set<ScenarioKind> possibleScenarios() {
-        return isReplicated ? EnumSet.allOf(ScenarioKind.class) : ScenarioKind.allFor(mode);
+        return ScenarioKind.usualFor(form(), mode);
     }
 
     private int run(Network network) throws IOException {
         Set<FaultKind> chosen = faults == null ? possibleFaults() : EnumSet.copyOf(faults);
         List<LoopDisk> disks = new ArrayList<>();
         try {
-            if (chosen.stream().anyMatch(FaultKind.OF_DISKS::contains) && !createAll(disks)) {
-                chosen.removeAll(FaultKind.OF_DISKS);
+            if (chosen.stream().anyMatch(Scheduler.OF_DISKS::contains) && !createAll(disks)) {
+                chosen.removeAll(Scheduler.OF_DISKS);
             }
             return run(network, chosen, disks);
         } finally {
@@ -226,21 +250,12 @@ public final class Chaos implements Callable<Integer> {
     }
 
     private int run(Network network, Set<FaultKind> chosen, List<LoopDisk> disks) throws IOException {
-        Settings settings = new Settings(
-                seed,
-                times == null ? Math.round(minutes * 60_000) : Long.MAX_VALUE,
-                nodes,
-                mode,
-                clients,
-                opsPerSecond,
-                scenarios == null ? possibleScenarios() : EnumSet.copyOf(scenarios),
-                chosen,
-                lossWindowMs,
-                isReplicated ? Probing.USUAL : Probing.of(mode),
-                Duration.ofSeconds(60),
-                Copies.PATIENCE,
-                fillPercent,
-                directives);
+        Settings checks = ChaosSettings.load(seed, form(), mode, clients, opsPerSecond)
+                .scenarios(scenarios == null ? possibleScenarios() : EnumSet.copyOf(scenarios))
+                .lossWindow(Duration.ofMillis(lossWindowMs))
+                .build();
+        long durationMs = times == null ? Math.round(minutes * 60_000) : Long.MAX_VALUE;
+        ChaosSettings settings = new ChaosSettings(checks, durationMs, nodes, chosen, fillPercent, directives);
         String length = times == null ? minutes + " minutes" : times + " faults";
         System.out.printf("seed %d, mode %s, %d nodes, %s%n", seed, mode, nodes, length);
         List<String> node = chosen.contains(FaultKind.CLOCK_JUMP)

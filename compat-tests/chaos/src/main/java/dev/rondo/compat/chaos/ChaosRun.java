@@ -1,33 +1,25 @@
 package dev.rondo.compat.chaos;
 
-import dev.rondo.compat.chaos.check.Checker;
-import dev.rondo.compat.chaos.check.History;
-import dev.rondo.compat.chaos.check.Judge;
-import dev.rondo.compat.chaos.check.Probes;
-import dev.rondo.compat.chaos.check.Recording;
-import dev.rondo.compat.chaos.check.RecordingClient;
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Scenarios;
-import dev.rondo.compat.chaos.check.Settings;
-import dev.rondo.compat.chaos.check.Verdict;
-import dev.rondo.compat.chaos.check.Workload;
 import dev.rondo.compat.chaos.fault.Agenda;
 import dev.rondo.compat.chaos.fault.ChaosCluster;
-import dev.rondo.compat.chaos.fault.Fault;
 import dev.rondo.compat.chaos.fault.LoopDisk;
 import dev.rondo.compat.chaos.fault.Network;
-import dev.rondo.compat.chaos.fault.Port;
+import dev.rondo.compat.chaos.fault.Repetition;
 import dev.rondo.compat.chaos.fault.Scheduler;
+import dev.rondo.compat.checks.ClusterChecks;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.fault.Fault;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One run: a cluster under load, a sequence of faults, and a check after each fault. The run ends when its time is
@@ -38,43 +30,38 @@ final class ChaosRun {
     private static final long WARM_UP_MS = 2000;
     private static final Duration FORMED = Duration.ofSeconds(2);
 
-    private final Settings settings;
+    private final ChaosSettings settings;
     private final Network network;
     private final IntFunction<List<String>> commandLine;
     private final Plan plan;
     private final PrintStream out;
     private final List<LoopDisk> disks;
-    private final History history = new History();
-    private final Recording recording = new Recording();
-    private final List<Fault> faults = new ArrayList<>();
-
-    /**
-     * A part of the run with the same clients.
-     *
-     * @param checkKeys checks the keys of the workers and the probes
-     * @param untilMs no fault begins later than this after the start of the phase
-     */
-    private record Phase(Workload workload, Scenarios scenarios, Runnable checkKeys, long untilMs) {}
 
     /** Creates the agenda of a run, after the cluster has formed. */
     interface Plan {
-        Agenda agenda(ChaosCluster cluster, Probes probes);
+        Agenda agenda(ChaosCluster cluster, ClusterChecks checks);
 
         /** Lets the seed choose among the faults of these settings. */
-        static Plan scheduled(Settings settings) {
+        static Plan scheduled(ChaosSettings settings) {
             return scheduled(settings, Integer.MAX_VALUE);
         }
 
-        /** Like {@link #scheduled(Settings)}, with a maximum number of faults. */
-        static Plan scheduled(Settings settings, int maxFaults) {
-            return (cluster, probes) -> new Scheduler(
+        /** Like {@link #scheduled(ChaosSettings)}, with a maximum number of faults. */
+        static Plan scheduled(ChaosSettings settings, int maxFaults) {
+            return (cluster, checks) -> new Scheduler(
                     cluster,
+                    checks.faults(),
                     settings.faults(),
                     maxFaults,
                     settings.nodes(),
                     settings.leastNodes(),
-                    settings.wholeTimeout(),
-                    settings.seed());
+                    settings.checks().wholeTimeout(),
+                    settings.checks().seed());
+        }
+
+        /** Repeats one fault. See {@link Repetition}. */
+        static Plan repeated(FaultKind kind, int times, Duration freeze, long seed) {
+            return (cluster, checks) -> new Repetition(cluster, checks, kind, times, freeze, seed);
         }
     }
 
@@ -85,13 +72,18 @@ final class ChaosRun {
      * @param commandLine returns the beginning of the command line for the node at a place
      * @param plan decides which faults happen
      */
-    ChaosRun(Settings settings, Network network, IntFunction<List<String>> commandLine, Plan plan, PrintStream out) {
+    ChaosRun(
+            ChaosSettings settings,
+            Network network,
+            IntFunction<List<String>> commandLine,
+            Plan plan,
+            PrintStream out) {
         this(settings, network, commandLine, plan, out, List.of());
     }
 
     /** Like the other constructor, with a disk for each place of the network, or none. */
     ChaosRun(
-            Settings settings,
+            ChaosSettings settings,
             Network network,
             IntFunction<List<String>> commandLine,
             Plan plan,
@@ -107,13 +99,8 @@ final class ChaosRun {
 
     /** Runs to the end and returns the results. */
     Report run() throws IOException {
-        List<String> directives = new ArrayList<>(settings.directives());
-        if (!settings.mode().equals("async")) {
-            directives.addAll(List.of("--commit-mode", settings.mode()));
-        }
-        if (settings.isCrossSlot() && !settings.isReplicated()) {
-            directives.addAll(List.of("--cross-slot-transactions", "yes"));
-        }
+        List<String> directives = new ArrayList<>(settings.checks().directives());
+        directives.addAll(settings.directives());
         ChaosCluster cluster = new ChaosCluster(
                 network,
                 settings.nodes() + 1,
@@ -126,14 +113,16 @@ final class ChaosRun {
         try {
             cluster.launchFounders(settings.nodes());
             IntStream.range(0, settings.nodes()).forEach(cluster::awaitPong);
-            String flaw = cluster.awaitWhole(settings.wholeTimeout(), FORMED);
+            String flaw = cluster.awaitWhole(settings.checks().wholeTimeout(), FORMED);
             if (flaw != null) {
                 cluster.printThreads();
                 out.printf("the output of the nodes is in %s%n", cluster.keepLogs());
                 throw new IllegalStateException("the cluster does not form: " + flaw);
             }
             Report report = underLoad(cluster);
-            if (!report.isClean() || report.hasErrors()) {
+            Map<String, Integer> complaints = cluster.complaints();
+            complaints.forEach((words, count) -> out.printf("logged %d times: %s%n", count, words));
+            if (!report.isClean() || complaints.keySet().stream().anyMatch(words -> words.startsWith("ERROR"))) {
                 out.printf("the output of the nodes is in %s%n", cluster.keepLogs());
             }
             return report;
@@ -145,128 +134,77 @@ final class ChaosRun {
     }
 
     private Report underLoad(ChaosCluster cluster) {
-        Checker checker = new Checker(settings, cluster, history);
-        Verdict verdict = checker.verdict();
+        out.printf("links are cut %s%n", network.cutting());
         Ballast ballast = settings.fillPercent() == 0 ? null : Ballast.fill(cluster, settings.fillPercent());
-        Runnable checkKeys = () -> {
-            checker.check(faults);
-            if (ballast != null) {
-                ballast.check(history, verdict);
-            }
-        };
-        Scenarios scenarios = Scenarios.concurrent(settings, cluster, verdict);
-        Workload workload = new Workload(settings, cluster, history, recording, scenarios);
-        Agenda agenda = plan.agenda(cluster, workload.probes());
-        long startNs = System.nanoTime();
-        long untilMs = settings.durationMs() - settings.flushingMs();
-        boolean isWhole = runPhase(new Phase(workload, scenarios, checkKeys, untilMs), agenda, cluster, verdict);
-        if (settings.isRaft() || settings.isReplicated()) {
-            new Judge(recording, verdict).checkService(faults, workload.probes());
-        }
-        if (settings.isRaft()) {
-            judge(cluster, verdict);
-        }
-        List<Fault> probed = List.copyOf(faults);
-        if (isWhole && settings.flushingMs() > 0) {
-            out.println("from now on, the only client is the one that sends FLUSHALL");
-            Scenarios flushing = Scenarios.flushing(settings, cluster, verdict);
-            runPhase(
-                    new Phase(new Workload(flushing), flushing, () -> {}, settings.flushingMs()),
-                    agenda,
-                    cluster,
-                    verdict);
-        }
-        return new Report(
-                settings,
-                network.cutting(),
-                elapsedMs(startNs),
-                history,
-                probed,
-                verdict,
-                workload.probes(),
-                cluster.complaints());
-    }
-
-    /** Returns whether the cluster is whole at the end. */
-    private boolean runPhase(Phase phase, Agenda agenda, ChaosCluster cluster, Verdict verdict) {
-        long startNs = System.nanoTime();
-        try (Scenarios scenarios = phase.scenarios()) {
-            String failure = null;
-            try (Workload workload = phase.workload()) {
-                workload.start();
-                pause(WARM_UP_MS);
-                check(cluster, phase, verdict);
-                while (failure == null && elapsedMs(startNs) < phase.untilMs()) {
-                    pause(agenda.pauseMs());
-                    Fault fault = agenda.next();
-                    if (fault == null) {
-                        break;
-                    }
-                    failure = faultAndCheck(fault, agenda, cluster, phase, verdict);
+        try (ClusterChecks checks = ClusterChecks.start(cluster, NodeRuntime.system(), settings.checks())) {
+            Agenda agenda = plan.agenda(cluster, checks);
+            Runnable check = () -> {
+                checks.pause();
+                checks.check();
+                if (ballast != null) {
+                    ballast.check(checks);
                 }
+                checks.resume();
+            };
+            boolean isWhole = runPhase(settings.durationMs() - settings.flushingMs(), agenda, cluster, checks, check);
+            if (isWhole && settings.flushingMs() > 0) {
+                out.println("from now on, the only client is the one that sends FLUSHALL");
+                checks.startFlushes();
+                runPhase(settings.flushingMs(), agenda, cluster, checks, checks::check);
             }
-            phase.workload().accidents().forEach(verdict::clientFailed);
-            if (failure != null) {
-                verdict.clusterNotWhole(faults.get(faults.size() - 1), failure);
-                return false;
-            }
-            scenarios.check(faults);
-            return true;
+            return checks.report();
         }
     }
 
-    private static long elapsedMs(long startNs) {
-        return (System.nanoTime() - startNs) / 1_000_000;
-    }
-
-    private void judge(ChaosCluster cluster, Verdict verdict) {
-        Judge judge = new Judge(recording, verdict);
-        int number = settings.clients() + settings.probing().probes();
-        SplittableRandom random = new SplittableRandom(settings.seed());
-        try (RecordingClient reader =
-                Workload.recordingClient(number, Port.MAIN, cluster, history, recording, random)) {
-            judge.readAll(reader, settings.wholeTimeout());
+    /**
+     * Causes faults, with a check after each, and then ends the load. Returns whether the cluster is whole at the end.
+     *
+     * @param untilMs no fault begins later than this after the call
+     */
+    private boolean runPhase(long untilMs, Agenda agenda, ChaosCluster cluster, ClusterChecks checks, Runnable check) {
+        long startNs = System.nanoTime();
+        pause(WARM_UP_MS);
+        check.run();
+        boolean isWhole = true;
+        while (isWhole && (System.nanoTime() - startNs) / 1_000_000 < untilMs) {
+            pause(agenda.pauseMs());
+            FaultKind kind = agenda.next();
+            if (kind == null) {
+                break;
+            }
+            isWhole = causeAndHeal(kind, agenda, checks);
+            if (isWhole) {
+                checkAfterFault(checks, check);
+            } else {
+                out.printf("%s: not whole%s%n", checks.faults().last(), cluster.endedNodes());
+                cluster.printThreads();
+            }
         }
-        judge.checkHistory();
+        checks.finish();
+        return isWhole;
     }
 
-    /** Returns null, or why the run cannot continue. */
-    private @Nullable String faultAndCheck(
-            Fault fault, Agenda agenda, ChaosCluster cluster, Phase phase, Verdict verdict) {
-        faults.add(fault);
-        history.period(fault.kind().words());
-        String flaw;
+    private static boolean causeAndHeal(FaultKind kind, Agenda agenda, ClusterChecks checks) {
         try {
-            agenda.run(fault);
-            fault.ends(System.nanoTime());
-            flaw = cluster.awaitWhole(settings.wholeTimeout(), agenda.calm());
+            agenda.run(kind);
         } catch (IllegalStateException e) {
-            flaw = String.valueOf(e.getMessage());
+            checks.cannotHeal(String.valueOf(e.getMessage()));
+            return false;
         }
-        if (flaw != null) {
-            out.printf("%s: %s%n", fault, flaw);
-            cluster.printThreads();
-            return flaw;
-        }
-        fault.repaired(System.nanoTime());
-        int before = verdict.violationCount();
-        check(cluster, phase, verdict);
-        history.period("no fault");
+        checks.faults().unrepaired().forEach(Fault::end);
+        return checks.awaitWhole(agenda.calm());
+    }
+
+    private void checkAfterFault(ClusterChecks checks, Runnable check) {
+        List<Fault> faults = checks.faults().all();
+        Fault fault = faults.get(faults.size() - 1);
+        int before = checks.verdict().violationCount();
+        check.run();
         out.printf(
                 "%s: whole after %d ms, %d violations%n",
-                fault, (fault.wholeNs() - fault.beginNs()) / 1_000_000, verdict.violationCount() - before);
-        return null;
-    }
-
-    private void check(ChaosCluster cluster, Phase phase, Verdict verdict) {
-        phase.workload().whileAllRest(() -> {
-            phase.checkKeys().run();
-            String difference = cluster.differenceOfCopies(settings.copyPatience());
-            if (difference != null) {
-                verdict.copiesDiffer(difference);
-            }
-            phase.scenarios().check(faults);
-        });
+                fault,
+                (fault.wholeNs() - fault.beginNs()) / 1_000_000,
+                checks.verdict().violationCount() - before);
     }
 
     private static void pause(long ms) {

@@ -1,9 +1,9 @@
 package dev.rondo.compat.chaos;
 
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Verdict;
-import dev.rondo.compat.chaos.fault.Fault;
-import dev.rondo.compat.chaos.fault.FaultKind;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.Verdict;
+import dev.rondo.compat.checks.fault.Fault;
+import dev.rondo.compat.checks.fault.FaultKind;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,19 +1,18 @@
 package dev.rondo.compat.chaos;
 
-import dev.rondo.compat.chaos.check.Probing;
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Settings;
-import dev.rondo.compat.chaos.fault.Copies;
-import dev.rondo.compat.chaos.fault.Fault;
-import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Loopback;
-import dev.rondo.compat.chaos.fault.Repetition;
+import dev.rondo.compat.checks.Probing;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.Settings;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.Fault;
+import dev.rondo.compat.checks.fault.FaultKind;
 import dev.rondo.compat.testkit.RondoNodes;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -32,10 +31,8 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         description = "kill -9 many times under load: time to the next accepted write, acknowledged writes lost.")
 final class Kills implements Callable<Integer> {
-    private static final Duration WHOLE_TIMEOUT = Duration.ofSeconds(60);
     private static final int CLIENTS = 8;
     private static final int OPS_PER_SECOND = 800;
-    private static final long LOSS_WINDOW_MS = 1000;
 
     @Mixin
     private Lab lab = new Lab();
@@ -60,24 +57,14 @@ final class Kills implements Callable<Integer> {
     /** Runs {@code times} faults of one kind, on loopback. */
     static Report run(Lab lab, FaultKind kind, int times, Duration freeze, PrintStream out) throws IOException {
         boolean kills = kind != FaultKind.HANG;
-        Settings settings = new Settings(
-                lab.seed,
-                Long.MAX_VALUE,
-                lab.nodes,
-                lab.mode,
-                CLIENTS,
-                OPS_PER_SECOND,
-                Set.of(),
-                EnumSet.of(kind),
-                LOSS_WINDOW_MS,
+        Settings checks = ChaosSettings.load(lab.seed, Form.SHARDED, Mode.of(lab.mode), CLIENTS, OPS_PER_SECOND)
+                .scenarios(Set.of())
+                .withoutHealthPages()
                 // Clients of a frozen node notice the fault only by their own timeout, so it is short.
-                kills ? new Probing(16, 100, 1000) : new Probing(16, 50, 200),
-                WHOLE_TIMEOUT,
-                Copies.PATIENCE,
-                0,
-                lab.directives);
-        ChaosRun.Plan plan =
-                (cluster, probes) -> new Repetition(cluster, probes::areServedSince, kind, times, freeze, lab.seed);
+                .probing(kills ? new Probing(16, 100, 1000) : new Probing(16, 50, 200))
+                .build();
+        ChaosSettings settings = new ChaosSettings(checks, Long.MAX_VALUE, lab.nodes, Set.of(kind), 0, lab.directives);
+        ChaosRun.Plan plan = ChaosRun.Plan.repeated(kind, times, freeze, lab.seed);
         return new ChaosRun(
                         settings, new Loopback(lab.nodes + 1), place -> RondoNodes.commandLineAsUsersDo(), plan, out)
                 .run();

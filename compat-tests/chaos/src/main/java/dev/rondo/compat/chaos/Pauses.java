@@ -2,11 +2,11 @@ package dev.rondo.compat.chaos;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.compat.chaos.check.Report;
 import dev.rondo.compat.chaos.fault.ChaosCluster;
 import dev.rondo.compat.chaos.load.WritingClient;
 import dev.rondo.compat.chaos.load.WritingProgram;
 import dev.rondo.compat.chaos.load.WritingThreads;
+import dev.rondo.compat.checks.Report;
 import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import io.lettuce.core.RedisURI;

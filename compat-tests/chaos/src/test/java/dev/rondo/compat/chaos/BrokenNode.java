@@ -6,6 +6,7 @@ import dev.rondo.membership.group.ClusterListener;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Config;
@@ -39,7 +40,7 @@ public final class BrokenNode {
         for (int i = 1; i + 1 < args.length; i += 2) {
             config.set(args[i].substring(2), args[i + 1]);
         }
-        NodeLifecycle server = NodeLifecycle.start(config, hooks(Defect.valueOf(args[0])));
+        NodeLifecycle server = NodeLifecycle.start(Platform.system(), config, hooks(Defect.valueOf(args[0])));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));
         System.exit(server.awaitStop());
     }

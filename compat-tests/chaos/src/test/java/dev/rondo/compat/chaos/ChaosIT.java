@@ -3,15 +3,13 @@ package dev.rondo.compat.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.compat.chaos.check.Probing;
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Settings;
 import dev.rondo.compat.chaos.fault.Agenda;
-import dev.rondo.compat.chaos.fault.Fault;
-import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Loopback;
-import dev.rondo.compat.chaos.fault.Repetition;
-import dev.rondo.compat.chaos.scenario.ScenarioKind;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.Settings;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.FaultKind;
 import dev.rondo.compat.testkit.RondoNodes;
 import java.time.Duration;
 import java.util.List;
@@ -30,34 +28,22 @@ class ChaosIT {
 
     @Test
     void goodNodesKeepTheirPromisesWhileOneIsKilledAndOneStopped() throws Exception {
-        Settings settings = new Settings(
-                7,
-                600_000,
-                3,
-                "async",
-                8,
-                1600,
-                ScenarioKind.allFor("async"),
-                Set.of(FaultKind.KILL, FaultKind.STOP),
-                1000,
-                Probing.USUAL,
-                PATIENCE,
-                PATIENCE,
-                70,
-                List.of("--maxmemory", "24mb"));
+        Settings checks = load(Mode.ASYNC, PATIENCE, PATIENCE).build();
+        ChaosSettings settings = new ChaosSettings(
+                checks, 600_000, 3, Set.of(FaultKind.KILL, FaultKind.STOP), 70, List.of("--maxmemory", "24mb"));
 
         Report report = run(settings, place -> RondoNodes.commandLineAsUsersDo(), ChaosRun.Plan.scheduled(settings, 1));
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertEquals(1, report.faults().size(), report::toString);
-        assertEquals(11, report.verdict().scenarios().size(), report::toString);
+        assertEquals(15, report.verdict().scenarios().size(), report::toString);
         assertTrue(report.verdict().keysCompared() > 50, report::toString);
     }
 
     @Tag("soak")
     @Test
     void replicasThatSkipOneEffectInAHundredAreFoundOut() throws Exception {
-        Settings settings = settings(10, Set.of(), PATIENCE, Duration.ofSeconds(2));
+        ChaosSettings settings = settings(Mode.ASYNC, 10, Set.of(), PATIENCE, Duration.ofSeconds(2));
 
         Report report =
                 run(settings, place -> broken(BrokenNode.Defect.SKIPPED_EFFECTS), quiet(Duration.ofSeconds(10)));
@@ -68,7 +54,8 @@ class ChaosIT {
     @Tag("soak")
     @Test
     void aNodeThatGoesBackToOldTablesIsFoundOut() throws Exception {
-        Settings settings = settings(5, Set.of(FaultKind.JOIN, FaultKind.LEAVE), IMPATIENCE, IMPATIENCE);
+        ChaosSettings settings =
+                settings(Mode.ASYNC, 5, Set.of(FaultKind.JOIN, FaultKind.LEAVE), IMPATIENCE, IMPATIENCE);
 
         Report report = run(
                 settings,
@@ -81,7 +68,7 @@ class ChaosIT {
     @Tag("soak")
     @Test
     void nodesThatAcknowledgeBeforeTheirReplicasHaveItAreFoundOut() throws Exception {
-        Settings settings = settings("replica", 60, Set.of(), Set.of(FaultKind.KILL_CUT_OFF), PATIENCE, PATIENCE);
+        ChaosSettings settings = settings(Mode.REPLICA, 60, Set.of(FaultKind.KILL_CUT_OFF), PATIENCE, PATIENCE);
 
         Report report =
                 run(settings, place -> broken(BrokenNode.Defect.EARLY_ACKNOWLEDGEMENT), once(FaultKind.KILL_CUT_OFF));
@@ -92,7 +79,7 @@ class ChaosIT {
     @Tag("soak")
     @Test
     void nodesThatForgetWhatWasDeletedAreFoundOut() throws Exception {
-        Settings settings = settings(60, Set.of(FaultKind.ISOLATE), PATIENCE, Duration.ofSeconds(2));
+        ChaosSettings settings = settings(Mode.ASYNC, 60, Set.of(FaultKind.ISOLATE), PATIENCE, Duration.ofSeconds(2));
 
         Report report = run(settings, place -> broken(BrokenNode.Defect.DROPPED_TOMBSTONES), once(FaultKind.ISOLATE));
 
@@ -103,55 +90,39 @@ class ChaosIT {
         return report.verdict().violations().stream().anyMatch(violation -> violation.contains(what));
     }
 
-    private static Settings settings(int seconds, Set<FaultKind> faults, Duration whole, Duration copies) {
-        return settings("async", seconds, Set.of(), faults, whole, copies);
+    private static Settings.Builder load(Mode mode, Duration whole, Duration copies) {
+        return ChaosSettings.load(7, Form.SHARDED, mode, 8, 1600)
+                .wholeTimeout(whole)
+                .copyPatience(copies);
     }
 
-    private static Settings settings(
-            String mode,
-            int seconds,
-            Set<ScenarioKind> scenarios,
-            Set<FaultKind> faults,
-            Duration whole,
-            Duration copies) {
-        return new Settings(
-                7,
-                seconds * 1000L,
-                3,
-                mode,
-                8,
-                1600,
-                scenarios,
-                faults,
-                1000,
-                Probing.USUAL,
-                whole,
-                copies,
-                0,
-                List.of());
+    private static ChaosSettings settings(
+            Mode mode, int seconds, Set<FaultKind> faults, Duration whole, Duration copies) {
+        Settings checks = load(mode, whole, copies).scenarios(Set.of()).build();
+        return new ChaosSettings(checks, seconds * 1000L, 3, faults, 0, List.of());
     }
 
     private static ChaosRun.Plan once(FaultKind kind) {
-        return (cluster, probes) -> new Repetition(cluster, probes::areServedSince, kind, 1, Duration.ofSeconds(5), 7);
+        return ChaosRun.Plan.repeated(kind, 1, Duration.ofSeconds(5), 7);
     }
 
     /**
      * No fault: what is skipped may also be written anew, so it takes some time until something is missing for good.
      */
     private static ChaosRun.Plan quiet(Duration time) {
-        return (cluster, probes) -> new Agenda() {
+        return (cluster, checks) -> new Agenda() {
             @Override
             public long pauseMs() {
                 return time.toMillis();
             }
 
             @Override
-            public @Nullable Fault next() {
+            public @Nullable FaultKind next() {
                 return null;
             }
 
             @Override
-            public void run(Fault fault) {
+            public void run(FaultKind kind) {
                 throw new IllegalStateException("there is no fault");
             }
 
@@ -162,7 +133,8 @@ class ChaosIT {
         };
     }
 
-    private static Report run(Settings settings, IntFunction<List<String>> nodes, ChaosRun.Plan plan) throws Exception {
+    private static Report run(ChaosSettings settings, IntFunction<List<String>> nodes, ChaosRun.Plan plan)
+            throws Exception {
         return new ChaosRun(settings, new Loopback(4), nodes, plan, System.out).run();
     }
 

@@ -3,8 +3,8 @@ package dev.rondo.compat.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.fault.FaultKind;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.fault.FaultKind;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

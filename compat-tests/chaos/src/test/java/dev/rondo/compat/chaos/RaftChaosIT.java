@@ -3,13 +3,13 @@ package dev.rondo.compat.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.compat.chaos.check.Probing;
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Settings;
-import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Loopback;
-import dev.rondo.compat.chaos.fault.Repetition;
-import dev.rondo.compat.chaos.scenario.ScenarioKind;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.Settings;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.checks.scenario.ScenarioKind;
 import dev.rondo.compat.testkit.RondoNodes;
 import java.time.Duration;
 import java.util.List;
@@ -23,12 +23,14 @@ class RaftChaosIT {
 
     @Test
     void repliesAreLinearizableAlthoughAllNodesAreKilled() throws Exception {
-        Report report =
-                run(FaultKind.KILL_ALL, ScenarioKind.allFor("raft"), RondoNodes.commandLineOfLauncherWithoutC2());
+        Report report = run(
+                FaultKind.KILL_ALL,
+                ScenarioKind.usualFor(Form.SHARDED, Mode.RAFT),
+                RondoNodes.commandLineOfLauncherWithoutC2());
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertEquals(2, report.verdict().conclusions().size(), report::toString);
-        assertEquals(13, report.verdict().scenarios().size(), report::toString);
+        assertEquals(17, report.verdict().scenarios().size(), report::toString);
         assertEquals(1, report.faults().size(), report::toString);
     }
 
@@ -45,23 +47,13 @@ class RaftChaosIT {
     }
 
     private static Report run(FaultKind fault, Set<ScenarioKind> scenarios, List<String> node) throws Exception {
-        Settings settings = new Settings(
-                7,
-                Long.MAX_VALUE,
-                3,
-                "raft",
-                8,
-                800,
-                scenarios,
-                Set.of(fault),
-                0,
-                Probing.ALL_RANGES,
-                PATIENCE,
-                PATIENCE,
-                0,
-                List.of());
-        ChaosRun.Plan once = (cluster, probes) ->
-                new Repetition(cluster, probes::areServedSince, fault, 1, Duration.ZERO, settings.seed());
+        Settings checks = ChaosSettings.load(7, Form.SHARDED, Mode.RAFT, 8, 800)
+                .scenarios(scenarios)
+                .wholeTimeout(PATIENCE)
+                .copyPatience(PATIENCE)
+                .build();
+        ChaosSettings settings = new ChaosSettings(checks, Long.MAX_VALUE, 3, Set.of(fault), 0, List.of());
+        ChaosRun.Plan once = ChaosRun.Plan.repeated(fault, 1, Duration.ZERO, checks.seed());
         return new ChaosRun(settings, new Loopback(4), place -> node, once, System.out).run();
     }
 }

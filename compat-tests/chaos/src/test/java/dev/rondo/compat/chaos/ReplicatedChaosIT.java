@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.compat.chaos.check.Probing;
-import dev.rondo.compat.chaos.check.Report;
-import dev.rondo.compat.chaos.check.Settings;
-import dev.rondo.compat.chaos.fault.ChaosCluster;
-import dev.rondo.compat.chaos.fault.FaultKind;
 import dev.rondo.compat.chaos.fault.Loopback;
-import dev.rondo.compat.chaos.fault.Repetition;
-import dev.rondo.compat.chaos.scenario.ScenarioKind;
+import dev.rondo.compat.checks.Probing;
+import dev.rondo.compat.checks.Report;
+import dev.rondo.compat.checks.Settings;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.checks.scenario.ScenarioKind;
 import dev.rondo.compat.testkit.RondoNodes;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +25,7 @@ class ReplicatedChaosIT {
 
     @Test
     void transactionsAndScriptsOnAnyKeysAreStrictlySerializableInModeRaft() throws Exception {
-        Report report = run("raft");
+        Report report = run(Mode.RAFT);
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertTrue(
@@ -36,7 +36,7 @@ class ReplicatedChaosIT {
     @Test
     @Tag("soak")
     void noPushIsLostAndNoPopIsUndoneInModeReplica() throws Exception {
-        Report report = run("replica");
+        Report report = run(Mode.REPLICA);
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
     }
@@ -45,31 +45,22 @@ class ReplicatedChaosIT {
     @Test
     @Tag("soak")
     void modeAsyncLosesTheLastWritesAndNoOthers() throws Exception {
-        Report report = run("async");
+        Report report = run(Mode.ASYNC);
 
         assertEquals(List.of(), report.verdict().violations(), report::toString);
         assertFalse(report.verdict().losses().isEmpty(), report::toString);
     }
 
-    private static Report run(String mode) throws Exception {
+    private static Report run(Mode mode) throws Exception {
         FaultKind fault = FaultKind.KILL_CUT_OFF;
-        Settings settings = new Settings(
-                7,
-                Long.MAX_VALUE,
-                3,
-                mode,
-                6,
-                400,
-                Set.of(ScenarioKind.QUEUES, ScenarioKind.PUSHES),
-                Set.of(fault),
-                1000,
-                new Probing(3, 40, 1000),
-                PATIENCE,
-                PATIENCE,
-                0,
-                ChaosCluster.REPLICATED);
-        ChaosRun.Plan once = (cluster, probes) ->
-                new Repetition(cluster, probes::areServedSince, fault, 1, Duration.ZERO, settings.seed());
+        Settings checks = ChaosSettings.load(7, Form.REPLICATED, mode, 6, 400)
+                .scenarios(Set.of(ScenarioKind.QUEUES, ScenarioKind.PUSHES))
+                .probing(new Probing(3, 40, 1000))
+                .wholeTimeout(PATIENCE)
+                .copyPatience(PATIENCE)
+                .build();
+        ChaosSettings settings = new ChaosSettings(checks, Long.MAX_VALUE, 3, Set.of(fault), 0, List.of());
+        ChaosRun.Plan once = ChaosRun.Plan.repeated(fault, 1, Duration.ZERO, checks.seed());
         return new ChaosRun(settings, new Loopback(4), place -> RondoNodes.commandLine(), once, System.out).run();
     }
 }

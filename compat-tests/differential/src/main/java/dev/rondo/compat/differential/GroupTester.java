@@ -25,9 +25,7 @@ final class GroupTester {
     /** An election closes connections, which the model never does. So the nodes have a long election timeout. */
     static RondoGroup startGroup(String mode) {
         return RondoGroup.startOf(
-                RondoNodes.commandLineWithSlowElections(),
-                3,
-                port -> List.of("--commit-mode", mode, "--enable-debug-command", "local"));
+                RondoNodes.commandLine(), 3, port -> List.of("--commit-mode", mode, "--enable-debug-command", "local"));
     }
 
     static EpisodeRunner runner(int modelPort, RondoGroup group, Differences meant) {

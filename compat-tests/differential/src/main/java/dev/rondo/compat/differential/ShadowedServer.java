@@ -3,6 +3,7 @@ package dev.rondo.compat.differential;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
 import dev.rondo.server.config.Config;
@@ -19,6 +20,7 @@ final class ShadowedServer implements AutoCloseable {
 
     ShadowedServer(Config config, TestHooks hooks) throws ConfigException, StartException {
         this.server = NodeLifecycle.start(
+                Platform.system(),
                 config.set("cluster-enabled", "no")
                         .set("bind", "127.0.0.1")
                         .set("port", Integer.toString(RondoNodes.freePort()))

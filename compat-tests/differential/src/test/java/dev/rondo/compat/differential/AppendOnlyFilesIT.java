@@ -9,6 +9,7 @@ import dev.rondo.compat.testkit.RedisServers;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
@@ -82,8 +83,8 @@ class AppendOnlyFilesIT {
     @Test
     void redisServerStartsWithTheFilesOfRondoAndContinuesThem() throws Exception {
         AofDirectory directory = open();
-        try (AofWriter writer =
-                AofWriter.start(directory.continueIncrement(), FsyncPolicy.EVERYSEC, MAX_UNWRITTEN, () -> {})) {
+        try (AofWriter writer = AofWriter.start(
+                NodeRuntime.system(), directory.continueIncrement(), FsyncPolicy.EVERYSEC, MAX_UNWRITTEN, () -> {})) {
             append(writer, 0, "SET a 1");
             assertTrue(writer.flush(Duration.ofSeconds(20)));
             append(writer, 0, "INCR a", "SET b 2");

@@ -1,6 +1,7 @@
 package dev.rondo.compat.testkit;
 
 import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
@@ -41,7 +42,7 @@ public final class ClockedNode {
         ScheduledExecutorService looking = Executors.newSingleThreadScheduledExecutor();
         looking.scheduleWithFixedDelay(clocked::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
         Clock wrong = () -> System.currentTimeMillis() + clocked.offsetMs;
-        NodeLifecycle server = NodeLifecycle.start(config, TestHooks.NONE.withClock(wrong));
+        NodeLifecycle server = NodeLifecycle.start(Platform.system(), config, TestHooks.NONE.withClock(wrong));
         server.ownJvm(() -> Runtime.getRuntime().halt(1));
         Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shutdown"));
         System.exit(server.awaitStop());

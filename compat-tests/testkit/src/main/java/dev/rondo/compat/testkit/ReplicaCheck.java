@@ -6,6 +6,7 @@ import dev.rondo.compat.testkit.resp.Escaped;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.compat.testkit.resp.WholeValue;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.replication.verify.ReplicaComparison;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -14,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,21 +26,40 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaCheck implements AutoCloseable {
     private static final int TIMEOUT_MS = 2000;
-    private static final long LOOK_NS = 5_000_000;
+    private static final long FIRST_LOOK_NS = 5_000_000;
+    private static final long MAX_LOOK_NS = 100_000_000;
     private static final int MAX_SLOTS_TOLD = 5;
     private static final int MAX_KEYS_TOLD = 10;
     private static final int MAX_CHARS_TOLD = 200;
 
-    /** A node that answers. */
-    private record Holder(ServerProcess node, RespConnection connection) {}
+    /**
+     * A real or simulated node.
+     *
+     * @param connector opens a connection with a timeout in milliseconds
+     */
+    public record Node(String name, IntFunction<RespConnection> connector) {}
 
+    /** A node that answers. */
+    private record Holder(Node node, RespConnection connection) {}
+
+    private final NodeRuntime runtime;
     private final Map<String, Holder> holders = new HashMap<>();
 
     /** Connects to these nodes. */
     public ReplicaCheck(Collection<ServerProcess> nodes) {
-        for (ServerProcess node : nodes) {
+        this(
+                NodeRuntime.system(),
+                nodes.stream()
+                        .map(node -> new Node(node.toString(), node::connect))
+                        .toList());
+    }
+
+    /** Connects to these nodes, and takes the time from this runtime. */
+    public ReplicaCheck(NodeRuntime runtime, List<Node> nodes) {
+        this.runtime = runtime;
+        for (Node node : nodes) {
             try {
-                RespConnection connection = node.connect(TIMEOUT_MS);
+                RespConnection connection = node.connector.apply(TIMEOUT_MS);
                 holders.put(connection.command("CLUSTER", "MYID").asText(), new Holder(node, connection));
             } catch (UncheckedIOException hangsOrHasEnded) {
                 // its replicas do not count
@@ -61,8 +81,8 @@ public final class ReplicaCheck implements AutoCloseable {
      * in the end. If there are enough, no data may be missing after the loss of a primary.
      */
     public @Nullable String difference(int least, Duration patience) {
-        long deadlineNs = System.nanoTime() + patience.toNanos();
-        while (true) {
+        long deadlineNs = runtime.nanoTime() + patience.toNanos();
+        for (long lookNs = FIRST_LOOK_NS; ; lookNs = Math.min(2 * lookNs, MAX_LOOK_NS)) {
             ReplicaComparison comparison = compare();
             if (!comparison.differences().isEmpty()) {
                 return describe(comparison.differences());
@@ -70,12 +90,12 @@ public final class ReplicaCheck implements AutoCloseable {
             if (comparison.undecided().isEmpty() && comparison.equal() >= least) {
                 return null;
             }
-            if (System.nanoTime() > deadlineNs) {
+            if (runtime.nanoTime() > deadlineNs) {
                 return comparison.equal() >= least
                         ? null
                         : "only " + comparison.equal() + " copies are complete and equal after " + patience;
             }
-            LockSupport.parkNanos(LOOK_NS);
+            runtime.pause(lookNs);
         }
     }
 
@@ -91,7 +111,7 @@ public final class ReplicaCheck implements AutoCloseable {
                             hangsOrHasEnded) { // a late reply would be taken for the reply to the next command
                 holder.connection.close();
                 try {
-                    reconnected.put(id, new Holder(holder.node, holder.node.connect(TIMEOUT_MS)));
+                    reconnected.put(id, new Holder(holder.node, holder.node.connector.apply(TIMEOUT_MS)));
                 } catch (UncheckedIOException hasEnded) {
                     reconnected.put(id, holder); // the next request fails and removes it
                 }
@@ -134,8 +154,8 @@ public final class ReplicaCheck implements AutoCloseable {
             text.append("\nslot ")
                     .append(difference.slot())
                     .append(", primary ")
-                    .append(primary.node);
-            text.append(", replica ").append(replica.node).append(':');
+                    .append(primary.node.name);
+            text.append(", replica ").append(replica.node.name).append(':');
             try {
                 describe(difference.slot(), primary.connection, replica.connection, text);
             } catch (UncheckedIOException | IllegalStateException e) {

@@ -14,7 +14,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -41,7 +40,6 @@ public final class RondoCluster implements AutoCloseable {
     private static final Pattern HELD = Pattern.compile("cluster_slots_(?:primary|replica):(\\d+)");
 
     private static final Pattern MOVING = Pattern.compile("cluster_slots_moving:(\\d+)");
-    private static final Pattern ENDED = Pattern.compile("raft_leaderships_ended:(\\d+)");
 
     private static @Nullable RondoCluster shared; // null until it is needed
 
@@ -98,11 +96,10 @@ public final class RondoCluster implements AutoCloseable {
     }
 
     /**
-     * Like {@link #start}, with as few nodes as can lose one: two, or three with Raft, which needs a majority. Raft
-     * leaders stay although a busy machine holds them up.
+     * Like {@link #start}, with as few nodes as can lose one: two, or three with Raft, which needs a majority.
      */
     public static RondoCluster startSmallest(String... directives) {
-        RondoCluster cluster = new RondoCluster(RondoNodes::launchWithSlowElections, directives);
+        RondoCluster cluster = new RondoCluster(RondoNodes::launch, directives);
         return cluster.start(cluster.isRaft() ? 3 : 2);
     }
 
@@ -290,12 +287,6 @@ public final class RondoCluster implements AutoCloseable {
     /** Whether the commit mode is {@code raft}. */
     public boolean isRaft() {
         return unit > 1;
-    }
-
-    /** How often a running node has stopped leading a Raft group since its start; 0 in other commit modes. */
-    public static int endedLeaderships(ServerProcess node) {
-        Matcher field = ENDED.matcher(node.ask("INFO", "raft").asText());
-        return field.find() ? Integer.parseInt(field.group(1)) : 0;
     }
 
     /** The number of replicas that each slot has while all nodes run. */

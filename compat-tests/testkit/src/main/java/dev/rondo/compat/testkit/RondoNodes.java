@@ -14,7 +14,7 @@ import java.util.List;
  */
 public final class RondoNodes {
     private static final String WITHOUT_C2 = "-XX:TieredStopAtLevel=1";
-    private static final String SLOW_ELECTIONS = "-Drondo.election-ticks=60";
+
     private static final String HEAP = "384m";
     private static final List<String> JVM_FLAGS = List.of(
             "-Xmx" + HEAP,
@@ -86,29 +86,15 @@ public final class RondoNodes {
         return prepare(commandLine(), port, otherBusPorts, directives).launch();
     }
 
-    /** Like {@link #launchInOwnJvm}, with a heap of this size. Raft leaders stay during long garbage collections. */
+    /** Like {@link #launchInOwnJvm}, with a heap of this size.  */
     static ServerProcess launchWithHeap(String heap, int port, List<Integer> otherBusPorts, String... directives) {
-        List<String> flags = flagsWithHeap(heap);
-        flags.add(SLOW_ELECTIONS);
-        return prepare(java(flags), port, otherBusPorts, directives).launch();
+        return prepare(java(flagsWithHeap(heap)), port, otherBusPorts, directives)
+                .launch();
     }
 
-    /** Like {@link #launch}, with a Raft election timeout of three seconds in place of half a second. */
-    static ServerProcess launchWithSlowElections(int port, List<Integer> otherBusPorts, String... directives) {
-        return launch(commandLineWithSlowElections(), port, otherBusPorts, directives);
-    }
-
-    /** Like {@link #commandLine()}, with a Raft election timeout of three seconds. */
-    public static List<String> commandLineWithSlowElections() {
-        List<String> flags = new ArrayList<>(JVM_FLAGS);
-        flags.add(SLOW_ELECTIONS);
-        return java(flags);
-    }
-
-    /** Like {@link #commandLineAsUsersDo(String)}, without C2, and with a Raft election timeout of three seconds. */
-    public static List<String> commandLineWithSlowElections(String heap) {
-        String options = String.join(" ", "-Xmx" + heap, WITHOUT_C2, SLOW_ELECTIONS);
-        return List.of("env", javaOptions(options), launcher(), "server");
+    /** Like {@link #commandLineAsUsersDo(String)}, without C2. */
+    public static List<String> commandLineWithoutC2(String heap) {
+        return List.of("env", javaOptions(String.join(" ", "-Xmx" + heap, WITHOUT_C2)), launcher(), "server");
     }
 
     /** Starts a node that runs any program. The arguments of the node follow {@code commandLine}. */

@@ -1,5 +1,6 @@
 package dev.rondo.membership.group.protocol;
 
+import dev.rondo.runtime.Copies;
 import java.util.Set;
 import org.jgroups.Address;
 import org.jgroups.Message;
@@ -36,7 +37,7 @@ public final class HeartbeatDetection extends FD_ALL3 {
 
     @Override
     protected void handleViewChange(View view) {
-        inView = Set.copyOf(view.getMembers());
+        inView = Copies.setOf(view.getMembers());
         super.handleViewChange(view);
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.membership.MemberState;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.proto.PlacementProtos;
 import dev.rondo.membership.proto.PlacementProtos.SlotReport.Drain;
+import dev.rondo.runtime.Copies;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Set;
@@ -41,7 +42,7 @@ public record SlotReport(
     public SlotReport {
         member = state == MemberState.UP ? member : member.withWeight(0);
         state = state == MemberState.UP && member.weight() == 0 ? MemberState.LEAVING : state;
-        dismissed = Set.copyOf(dismissed);
+        dismissed = Copies.setOf(dismissed);
     }
 
     /** A report of a member that is up or leaving, and says nothing of its memory. */

@@ -4,6 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.PlacementProtos;
+import dev.rondo.runtime.Copies;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -16,8 +17,8 @@ public record MemberStates(Set<NodeId> stopping, Set<NodeId> unfit, List<AwayMem
 
     /** Copies the collections, and sorts the list by id. */
     public MemberStates {
-        stopping = Set.copyOf(stopping);
-        unfit = Set.copyOf(unfit);
+        stopping = Copies.setOf(stopping);
+        unfit = Copies.setOf(unfit);
         away = away.stream()
                 .sorted(Comparator.comparing(each -> each.member().id()))
                 .toList();

@@ -5,6 +5,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.PlacementProtos;
+import dev.rondo.runtime.Copies;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -518,7 +519,7 @@ public final class SlotTable {
                     0,
                     epoch,
                     members,
-                    Map.copyOf(byId),
+                    Copies.mapOf(byId),
                     owners,
                     target,
                     runs,

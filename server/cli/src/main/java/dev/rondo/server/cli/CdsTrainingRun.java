@@ -6,6 +6,7 @@ import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.bootstrap.process.LogSetup;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import java.io.IOException;
 import java.util.UUID;
 
@@ -97,7 +98,7 @@ final class CdsTrainingRun {
     }
 
     private static void sendCommands(RondoServer server, String password) throws IOException {
-        try (RespClient client = RespClient.connect("127.0.0.1", server.port(), TIMEOUT_MS)) {
+        try (RespClient client = RespClient.connect(Sockets.system(), "127.0.0.1", server.port(), TIMEOUT_MS)) {
             client.command("AUTH", password);
             for (String line : COMMANDS.lines().toList()) {
                 client.command(line.split(" "));
@@ -106,7 +107,7 @@ final class CdsTrainingRun {
     }
 
     private static void use(RondoServer server, String password, int attempts) throws IOException {
-        try (RespClient client = RespClient.connect("127.0.0.1", server.port(), TIMEOUT_MS)) {
+        try (RespClient client = RespClient.connect(Sockets.system(), "127.0.0.1", server.port(), TIMEOUT_MS)) {
             client.command("HELLO", "2", "AUTH", "default", password);
             client.command("CLUSTER", "SLOTS");
             client.command("CLUSTER", "INFO");

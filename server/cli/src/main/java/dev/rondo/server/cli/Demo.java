@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.cli.transfer.AofConverter;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.net.PortProbe;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -104,7 +106,7 @@ public final class Demo {
         }
         out.println("Starting " + NODES + " nodes ...");
         long startNs = System.nanoTime();
-        Files.createDirectories(directory);
+        Folders.create(directory);
         makeSecret(configuration());
         for (int port : ports) {
             start(port, ports);
@@ -175,7 +177,7 @@ public final class Demo {
             return;
         }
         Path dir = directory.resolve(Integer.toString(port));
-        Files.createDirectories(dir);
+        Folders.create(dir);
         File log = dir.resolve("node.log").toFile();
         Process process = AofConverter.server(serverArguments(port, ports, dir))
                 .redirectErrorStream(true)
@@ -235,7 +237,7 @@ public final class Demo {
 
     /** Whether the node sees a complete cluster: an equal share of slots for each node, and a replica of each slot. */
     private boolean isReady(DemoNode node) {
-        try (RespClient client = RespClient.connect(HOST, node.port, 1000)) {
+        try (RespClient client = RespClient.connect(Sockets.system(), HOST, node.port, 1000)) {
             if (isReplicated) {
                 return raftInfo(client).contains("raft_replicas_in_sync:" + (NODES - 1));
             }
@@ -266,7 +268,7 @@ public final class Demo {
     private void show(long tookMs) throws IOException {
         int port = nodes.get(0).port;
         out.printf("The cluster is ready after %.1f s.%n%n", tookMs / 1000.0);
-        try (RespClient client = RespClient.connect(HOST, port, 5000)) {
+        try (RespClient client = RespClient.connect(Sockets.system(), HOST, port, 5000)) {
             Map<String, Share> shares = shares(client);
             for (DemoNode node : nodes) {
                 String address = HOST + ":" + node.port;
@@ -294,7 +296,7 @@ public final class Demo {
         int port = nodes.get(0).port;
         out.printf("The replicated server is ready after %.1f s.%n%n", tookMs / 1000.0);
         for (DemoNode node : nodes) {
-            try (RespClient client = RespClient.connect(HOST, node.port, 5000)) {
+            try (RespClient client = RespClient.connect(Sockets.system(), HOST, node.port, 5000)) {
                 String role = raftInfo(client).contains("raft_role:primary") ? "primary" : "replica";
                 out.printf("  %s:%d  pid %d  %s%n", HOST, node.port, node.process.pid(), role);
             }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.recovery.Recovery;
 import dev.rondo.server.config.Form;
 import java.io.IOException;
@@ -79,7 +80,7 @@ final class Recover {
         }
         Path target = options.matchedOptionValue(isToFile ? TO_FILE : TO_DIR, Path.of(""));
         Path[] folders = options.matchedPositionalValue(0, new Path[0]);
-        Recovery recovery = new Recovery(List.of(folders), System.currentTimeMillis());
+        Recovery recovery = new Recovery(NodeRuntime.system(), List.of(folders), System.currentTimeMillis());
         recovery.damagedLogs().forEach(out::println);
         if (!recovery.report().missing().isEmpty() && !options.hasMatchedOption(ALLOW_MISSING)) {
             recovery.report().findings().forEach(out::println);

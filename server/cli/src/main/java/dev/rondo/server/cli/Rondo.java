@@ -1,6 +1,7 @@
 package dev.rondo.server.cli;
 
 import dev.rondo.server.bootstrap.NodeLifecycle;
+import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.Background;
 import dev.rondo.server.bootstrap.process.HeapWatch;
@@ -98,7 +99,7 @@ public final class Rondo {
         Thread.setDefaultUncaughtExceptionHandler(Rondo::threadEnded);
         // Removes nothing, but loads the JVM's classes for its end. Runtime.halt could not load them into a full heap.
         Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
-        NodeLifecycle server = NodeLifecycle.prepare(config, TestHooks.NONE, startNs);
+        NodeLifecycle server = NodeLifecycle.prepare(Platform.system(), config, TestHooks.NONE, startNs);
         server.ownJvm(Rondo::haltOutOfHeap);
         return server;
     }

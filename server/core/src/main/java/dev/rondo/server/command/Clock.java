@@ -1,9 +1,8 @@
 package dev.rondo.server.command;
 
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import dev.rondo.runtime.Clocks;
 
-/** Wall-clock time. It is injected, so that tests can control it. */
+/** The wall-clock time of commands and expiry. In a Raft group, it is the time on which the nodes agree. */
 @FunctionalInterface
 public interface Clock {
     /** Unix time in milliseconds. */
@@ -14,17 +13,17 @@ public interface Clock {
         return nowMs() * 1000;
     }
 
-    /** The system's clock. */
-    static Clock system() {
+    /** The wall clock of a node. */
+    static Clock of(Clocks clocks) {
         return new Clock() {
             @Override
             public long nowMs() {
-                return System.currentTimeMillis();
+                return clocks.wallMs();
             }
 
             @Override
             public long nowMicros() {
-                return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+                return clocks.wallMicros();
             }
         };
     }

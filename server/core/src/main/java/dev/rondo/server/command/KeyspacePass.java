@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
  * lasts from its first start to its reply. Confined to the client's event loop.
  */
 public final class KeyspacePass {
-    private final long beganAtNs = System.nanoTime();
+    private final long beganAtNs;
     private final BitSet changed = new BitSet(0);
     private CommitLedger.@Nullable PendingCommits commits;
+
+    public KeyspacePass(long nowNs) {
+        this.beganAtNs = nowNs;
+    }
 
     /** The {@link System#nanoTime} of the first start. The command need not see writes that were acknowledged later. */
     public long beganAtNs() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.runtime.Copies;
 import dev.rondo.server.resp.Ascii;
 import java.util.HashMap;
 import java.util.Locale;
@@ -20,7 +21,7 @@ public final class RenamedCommands {
 
     /** @param newNames by real name, all in lower case. An empty one switches the command off */
     public RenamedCommands(Map<String, String> newNames) {
-        this.newNames = Map.copyOf(newNames);
+        this.newNames = Copies.mapOf(newNames);
         newNames.forEach((real, name) -> realNames.put(name, real));
         realNames.remove("");
         this.lengths = Stream.concat(newNames.keySet().stream(), realNames.keySet().stream())

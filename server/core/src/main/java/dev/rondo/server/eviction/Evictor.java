@@ -1,5 +1,6 @@
 package dev.rondo.server.eviction;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
@@ -52,6 +53,7 @@ public final class Evictor {
     /** About what a new key takes besides its name and value. */
     private static final int KEY_OVERHEAD_BYTES = 64;
 
+    private final NodeRuntime runtime;
     private final Databases databases;
     private final MemoryUse memory;
     private final EvictionDebts debts;
@@ -72,7 +74,8 @@ public final class Evictor {
      * @param call removes the keys; only this evictor may use it
      * @param mayEvict whether the node may remove keys by itself at the moment
      */
-    public Evictor(Call call, Clock clock, BooleanSupplier mayEvict) {
+    public Evictor(NodeRuntime runtime, Call call, Clock clock, BooleanSupplier mayEvict) {
+        this.runtime = runtime;
         this.call = call;
         this.clock = clock;
         this.mayEvict = mayEvict;
@@ -160,7 +163,7 @@ public final class Evictor {
             rules = present;
             victims = RankedVictims.none();
         }
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         int failedSamples = 0;
         do {
             if (evictVictims(bytes, from) || chooseVictims(from) && evictVictims(bytes, from)) {
@@ -169,7 +172,7 @@ public final class Evictor {
                 failedSamples++;
             }
             bytes = lackingBytes.getAsLong();
-        } while (bytes > 0 && failedSamples < MAX_FAILED_SAMPLES && System.nanoTime() - startNs < budgetNs);
+        } while (bytes > 0 && failedSamples < MAX_FAILED_SAMPLES && runtime.nanoTime() - startNs < budgetNs);
     }
 
     /** Takes one step towards freeing so many bytes. Returns false if no victim was left. */

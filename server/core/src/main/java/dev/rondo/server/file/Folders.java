@@ -2,12 +2,15 @@ package dev.rondo.server.file;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -22,6 +25,29 @@ public final class Folders {
     private static final long UNKNOWN_FREE_BYTES = 1L << 50;
 
     private Folders() {}
+
+    /**
+     * Creates a folder and its missing parents, and waits until their names are on disk. Otherwise a power failure
+     * could take the folder away with all that was synced in it.
+     *
+     * @return the folder
+     */
+    public static Path create(Path folder) throws IOException {
+        Path parent = folder.toAbsolutePath().getParent();
+        if (parent != null && !Files.isDirectory(parent)) {
+            create(parent);
+        }
+        boolean isNew = !Files.isDirectory(folder);
+        Files.createDirectories(folder);
+        try {
+            forceParentOf(folder); // also an old name: a killed process may have left it unsynced
+        } catch (IOException e) {
+            if (isNew) { // the parent of a folder that somebody else has made may be closed to this process
+                throw e;
+            }
+        }
+        return folder;
+    }
 
     /** Waits until the names of the files in a folder are on disk, so that they survive a power failure. */
     public static void force(Path folder) throws IOException {
@@ -40,9 +66,38 @@ public final class Folders {
 
     /** The bytes that this process may still write to the disk of a folder. */
     public static long freeBytes(Path folder) {
+        if (!folder.getFileSystem().equals(FileSystems.getDefault())) {
+            return usableBytes(folder);
+        }
         File file = folder.toFile(); // a FileStore would read the table of all mounts
         long bytes = file.getUsableSpace();
         return bytes == 0 && file.getTotalSpace() == 0 ? UNKNOWN_FREE_BYTES : bytes;
+    }
+
+    private static long usableBytes(Path folder) {
+        try {
+            return Files.getFileStore(folder).getUsableSpace();
+        } catch (IOException e) {
+            return UNKNOWN_FREE_BYTES;
+        }
+    }
+
+    /** The size of a file; 0 if it can't be read, for example because it has just been deleted. */
+    public static long sizeOrZero(Path file) {
+        try {
+            return Files.size(file);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    /** The files in a folder; none if it can't be read. */
+    public static List<Path> listOrEmpty(Path folder) {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.toList();
+        } catch (IOException | UncheckedIOException e) {
+            return List.of();
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.FilterDefaults;
 import dev.rondo.server.encoding.Limits;
@@ -21,8 +22,8 @@ public final class Databases {
     private final Slot.Role roleOfNewSlots;
     private final DataTypes types;
     private final boolean isSharded;
-    private final TrackingTable tracking = new TrackingTable();
-    private final MemoryUse memory = new MemoryUse();
+    private final TrackingTable tracking;
+    private final MemoryUse memory;
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
@@ -40,8 +41,8 @@ public final class Databases {
      * @param count number of databases that clients can select
      * @param roleOfNewSlots PRIMARY on a plain server; ABSENT in a cluster, where the slot table assigns the roles
      */
-    public Databases(int count, Slot.Role roleOfNewSlots, DataTypes types) {
-        this(count, roleOfNewSlots, types, false);
+    public Databases(NodeRuntime runtime, int count, Slot.Role roleOfNewSlots, DataTypes types) {
+        this(runtime, count, roleOfNewSlots, types, false);
     }
 
     /**
@@ -49,11 +50,13 @@ public final class Databases {
      *
      * @param count limits only the clients of this node. The slots take the keys of any database from other nodes
      */
-    public static Databases sharded(int count, DataTypes types) {
-        return new Databases(count, Slot.Role.ABSENT, types, true);
+    public static Databases sharded(NodeRuntime runtime, int count, DataTypes types) {
+        return new Databases(runtime, count, Slot.Role.ABSENT, types, true);
     }
 
-    private Databases(int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded) {
+    private Databases(NodeRuntime runtime, int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded) {
+        this.tracking = new TrackingTable(runtime);
+        this.memory = new MemoryUse(runtime);
         this.isSharded = isSharded;
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
@@ -252,5 +255,9 @@ public final class Databases {
     /** The keyspaces that were created so far, in ascending order. The list never changes. */
     public List<Keyspace> existing() {
         return existing;
+    }
+
+    public NodeRuntime runtime() {
+        return memory.runtime();
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class Expirer {
     /** Maximum number of visits to a slot in a row, so that a large slot does not hold up the next one. */
     private static final int VISITS_IN_A_ROW = 16;
 
+    private final NodeRuntime runtime;
     private final Databases databases;
     private final LongSupplier nowMs;
     private final Removal removal;
@@ -39,6 +41,7 @@ public final class Expirer {
     private boolean isBehind; // whether the last sweep has left a slot in which it still found expired keys
 
     public Expirer(Databases databases, LongSupplier nowMs, Removal removal) {
+        this.runtime = databases.runtime();
         this.databases = databases;
         this.nowMs = nowMs;
         this.removal = removal;
@@ -51,12 +54,12 @@ public final class Expirer {
      * @return number of keys that had expired, entirely or in part
      */
     public int run(long budgetNs) {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         int removed = 0;
         do {
             isBehind = false;
             removed += sweep(startNs, budgetNs);
-        } while (isBehind && System.nanoTime() - startNs < budgetNs);
+        } while (isBehind && runtime.nanoTime() - startNs < budgetNs);
         return removed;
     }
 
@@ -75,7 +78,7 @@ public final class Expirer {
                 for (int visits = 0;
                         visits < VISITS_IN_A_ROW && found >= 0 && search.mayHoldExpired(sweepMs);
                         visits++) {
-                    if (System.nanoTime() - startNs >= budgetNs) {
+                    if (runtime.nanoTime() - startNs >= budgetNs) {
                         return removed;
                     }
                     found = visit(keyspace, slot);

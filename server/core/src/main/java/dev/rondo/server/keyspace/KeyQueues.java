@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.Clocks;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -22,9 +23,14 @@ final class KeyQueues {
         int heedingDeletion;
     }
 
+    private final Clocks clocks;
     private final Map<Key, Queue> queues = new HashMap<>();
     private final Map<Key, Long> touched = new LinkedHashMap<>();
     private boolean announced;
+
+    KeyQueues(Clocks clocks) {
+        this.clocks = clocks;
+    }
 
     boolean isEmpty() {
         return queues.isEmpty();
@@ -55,7 +61,7 @@ final class KeyQueues {
         Key wanted = new Key(key);
         Queue queue = queues.get(wanted);
         if (queue != null && (exists || queue.heedingDeletion > 0)) {
-            touched.putIfAbsent(wanted, System.nanoTime());
+            touched.putIfAbsent(wanted, clocks.nanoTime());
         }
     }
 
@@ -68,7 +74,7 @@ final class KeyQueues {
     void cleared() {
         queues.forEach((key, queue) -> {
             if (queue.heedingDeletion > 0) {
-                touched.putIfAbsent(key, System.nanoTime());
+                touched.putIfAbsent(key, clocks.nanoTime());
             }
         });
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -22,8 +23,8 @@ public final class Keyspace {
     private final int database;
     private final DataTypes types;
 
-    public Keyspace(int database, DataTypes types) {
-        this(database, types, new TrackingTable(), new MemoryUse());
+    public Keyspace(NodeRuntime runtime, int database, DataTypes types) {
+        this(database, types, new TrackingTable(runtime), new MemoryUse(runtime));
     }
 
     Keyspace(int database, DataTypes types, TrackingTable tracking, MemoryUse memory) {
@@ -41,8 +42,8 @@ public final class Keyspace {
     }
 
     /** Returns a keyspace that has only these slots. */
-    public static Keyspace ofSlots(DataTypes types, int... indexes) {
-        return new Keyspace(0, types, indexes, new TrackingTable(), new MemoryUse());
+    public static Keyspace ofSlots(NodeRuntime runtime, DataTypes types, int... indexes) {
+        return new Keyspace(0, types, indexes, new TrackingTable(runtime), new MemoryUse(runtime));
     }
 
     /** The database that owns the slots; 0 if all databases share them. */
@@ -246,5 +247,9 @@ public final class Keyspace {
     /** The account of the node. */
     public MemoryUse memory() {
         return memory;
+    }
+
+    public NodeRuntime runtime() {
+        return memory.runtime();
     }
 }

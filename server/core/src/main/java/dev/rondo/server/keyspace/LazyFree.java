@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.slab.Slabs;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.Reference;
@@ -54,6 +55,7 @@ public final class LazyFree {
         }
     }
 
+    private final NodeRuntime runtime;
     private final Slabs slabs;
     private final Queue<Job> jobs = new ConcurrentLinkedQueue<>();
     private final AtomicLong pendingKeys = new AtomicLong();
@@ -61,7 +63,8 @@ public final class LazyFree {
     private final Map<Reference<?>, Runnable> pins = new ConcurrentHashMap<>();
     private final ReferenceQueue<Object> forgottenPins = new ReferenceQueue<>();
 
-    LazyFree(Slabs slabs) {
+    LazyFree(NodeRuntime runtime, Slabs slabs) {
+        this.runtime = runtime;
         this.slabs = slabs;
     }
 
@@ -83,10 +86,10 @@ public final class LazyFree {
         for (Reference<?> pin = forgottenPins.poll(); pin != null; pin = forgottenPins.poll()) {
             unpin(pin);
         }
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         do {
             step(Long.MAX_VALUE);
-        } while (!jobs.isEmpty() && System.nanoTime() - startNs < budgetNs);
+        } while (!jobs.isEmpty() && runtime.nanoTime() - startNs < budgetNs);
     }
 
     /** Called when a slot has grown. */

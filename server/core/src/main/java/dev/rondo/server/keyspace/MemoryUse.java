@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.jvm.EstimatedSum;
 import dev.rondo.server.resp.MemoryBudget;
@@ -53,8 +54,9 @@ public final class MemoryUse implements MemoryBudget {
     /** From this limit on, the error of the estimated sums is well within the tolerance. */
     private static final long MIN_ESTIMATED_LIMIT_BYTES = 128 << 20;
 
+    private final NodeRuntime runtime;
     private final Slabs slabs = new Slabs();
-    private final LazyFree lazyFree = new LazyFree(slabs);
+    private final LazyFree lazyFree;
     private final GhostQueue ghosts = new GhostQueue();
     private final AtomicInteger handAngle = new AtomicInteger();
     private final EvictionDebts debts = new EvictionDebts();
@@ -62,7 +64,7 @@ public final class MemoryUse implements MemoryBudget {
     private final QuarantineCount quarantined = new QuarantineCount();
     private final StoredChunks storedChunks = new StoredChunks();
     private final SyncBudget syncBudget = new SyncBudget(this);
-    private final SnapshotBudget snapshotBudget = new SnapshotBudget(this, System::nanoTime);
+    private final SnapshotBudget snapshotBudget;
     private final AtomicBoolean wantsPurge = new AtomicBoolean();
     // The growth of slots, by their role at that time. A change of roles touches neither, so their total never dips.
     private final EstimatedSum asPrimary = new EstimatedSum(STEP_BYTES);
@@ -90,6 +92,12 @@ public final class MemoryUse implements MemoryBudget {
     private volatile EffectCarrier carrier = EffectCarrier.FILE;
     private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
     private long exceededNs; // guarded by this
+
+    public MemoryUse(NodeRuntime runtime) {
+        this.runtime = runtime;
+        this.lazyFree = new LazyFree(runtime, slabs);
+        this.snapshotBudget = new SnapshotBudget(this, runtime::nanoTime);
+    }
 
     /** The allocator for the keys and values of all slots. */
     public Slabs slabs() {
@@ -552,16 +560,16 @@ public final class MemoryUse implements MemoryBudget {
 
     private synchronized void noteExceeding(boolean yes) {
         if (yes && exceededSinceNs == 0) {
-            exceededSinceNs = System.nanoTime() | 1;
+            exceededSinceNs = runtime.nanoTime() | 1;
         } else if (!yes && exceededSinceNs != 0) {
-            exceededNs += System.nanoTime() - exceededSinceNs;
+            exceededNs += runtime.nanoTime() - exceededSinceNs;
             exceededSinceNs = 0;
         }
     }
 
     /** Milliseconds since memory use began to exceed the limit; 0 while it doesn't. */
     public synchronized long exceededForMs() {
-        return exceededSinceNs == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - exceededSinceNs);
+        return exceededSinceNs == 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime() - exceededSinceNs);
     }
 
     /** Total number of milliseconds during which memory use exceeded the limit. */
@@ -573,7 +581,7 @@ public final class MemoryUse implements MemoryBudget {
     public synchronized void resetExceeded() {
         exceededNs = 0;
         if (exceededSinceNs != 0) {
-            exceededSinceNs = System.nanoTime() | 1;
+            exceededSinceNs = runtime.nanoTime() | 1;
         }
     }
 
@@ -585,5 +593,9 @@ public final class MemoryUse implements MemoryBudget {
     /** Whether {@link #requestPurge} was called since the last call of this method. */
     public boolean takePurgeRequest() {
         return wantsPurge.getAndSet(false);
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
     }
 }

@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Guard;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

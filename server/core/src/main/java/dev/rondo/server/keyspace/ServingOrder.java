@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
@@ -16,13 +17,15 @@ public final class ServingOrder {
     /** The slot's unserved keys changed at {@code touchedAtNs} or later. The position decides between equal times. */
     private record Turn(Slot slot, long touchedAtNs, int position) {}
 
+    private final NodeRuntime runtime;
     private final List<Slot> locked;
     private final List<Slot> borrowed;
     private final Queue<Turn> turns = new PriorityQueue<>(ServingOrder::compare);
     private long searchedAtNs;
 
     /** Orders the slots of both lists. The caller may add slots to {@code borrowed} between calls of {@link #next}. */
-    public ServingOrder(List<Slot> locked, List<Slot> borrowed) {
+    public ServingOrder(NodeRuntime runtime, List<Slot> locked, List<Slot> borrowed) {
+        this.runtime = runtime;
         this.locked = locked;
         this.borrowed = borrowed;
     }
@@ -49,7 +52,7 @@ public final class ServingOrder {
     }
 
     private void search() {
-        searchedAtNs = System.nanoTime();
+        searchedAtNs = runtime.nanoTime();
         turns.clear();
         int position = 0;
         for (Slot slot : locked) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.Copies;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.HashTable;
@@ -260,7 +261,7 @@ public final class Slot extends ReservableLock {
         assert isLockedByMe();
         Map<String, byte[]> next = new HashMap<>(metadata);
         next.compute(name, (same, old) -> content);
-        metadata = Map.copyOf(next);
+        metadata = Copies.mapOf(next);
     }
 
     /** Drops the metadata, and restarts from the position of a full sync or a file, or from 0. */

@@ -216,7 +216,7 @@ public final class SlotListeners {
     public void join(byte[] key, KeyWaiter waiter) {
         assert slot.isLockedByMe();
         if (queues == null) {
-            queues = new KeyQueues();
+            queues = new KeyQueues(tracking.runtime());
         }
         queues.join(key, waiter);
     }

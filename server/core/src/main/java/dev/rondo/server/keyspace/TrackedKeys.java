@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,7 +120,7 @@ final class TrackedKeys {
     /** Evicts up to {@code most} random keys while the node tracks too many, and notifies their readers. */
     void evict(int most) {
         for (int left = most; left > 0 && table.isOverfull(); left--) {
-            Readers victim = byKey.random(ThreadLocalRandom.current());
+            Readers victim = byKey.random(table.runtime().random());
             if (victim == null) {
                 return;
             }

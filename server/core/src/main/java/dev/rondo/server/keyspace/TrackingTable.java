@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -16,6 +17,7 @@ public final class TrackingTable {
     /** Tracked keys may take the heap divided by this number. A client that may only read chooses their lengths. */
     private static final int HEAP_DIVISOR = 16;
 
+    private final NodeRuntime runtime;
     private final Set<KeyTracker> trackers = ConcurrentHashMap.newKeySet();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong items = new AtomicLong();
@@ -27,11 +29,12 @@ public final class TrackingTable {
     private volatile int prefixes;
     private volatile Executor messenger = Runnable::run;
 
-    public TrackingTable() {
-        this(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    public TrackingTable(NodeRuntime runtime) {
+        this(runtime, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
     }
 
-    TrackingTable(long maxBytes) {
+    TrackingTable(NodeRuntime runtime, long maxBytes) {
+        this.runtime = runtime;
         this.maxBytes = maxBytes;
     }
 
@@ -153,5 +156,9 @@ public final class TrackingTable {
                 slot.unlock();
             }
         }
+    }
+
+    NodeRuntime runtime() {
+        return runtime;
     }
 }

@@ -1,6 +1,6 @@
 package dev.rondo.server.keyspace;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Guard;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

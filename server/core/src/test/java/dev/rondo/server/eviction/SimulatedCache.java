@@ -1,5 +1,6 @@
 package dev.rondo.server.eviction;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.KeyspaceEvents;
@@ -17,13 +18,14 @@ import java.util.SplittableRandom;
 final class SimulatedCache {
     private static final byte[] VALUE = new byte[100];
 
-    final Databases databases = new Databases(1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
+    final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
     final MemoryUse memory = databases.memory();
     final CommandStats.Shard stats = new CommandStats(0).newShard();
     long nowMs = 1_800_000_000_000L;
 
     private final SplittableRandom random = new SplittableRandom(1);
     final Evictor evictor = new Evictor(
+            NodeRuntime.system(),
             new Call(databases, (effects, atMs) -> {}, stats, random, new KeyspaceEvents(null)),
             () -> nowMs,
             () -> true);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -22,7 +23,8 @@ class ExpirerTest {
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
     private final AtomicLong nowMs = new AtomicLong(1_000);
-    private final Databases databases = new Databases(2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
+    private final Databases databases =
+            new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
     private final List<String> removed = new ArrayList<>();
     private final Expirer expirer = new Expirer(databases, nowMs::get, (slot, expired, atMs) -> {
         assertTrue(slot.isLockedByMe());

@@ -3,6 +3,7 @@ package dev.rondo.server.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.KeyCounts.Holding;
 import dev.rondo.server.resp.Ascii;
@@ -10,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyCountsTest {
-    private final Keyspace keyspace = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1, 2));
+    private final Keyspace keyspace = Locked.lock(Keyspace.ofSlots(NodeRuntime.system(), DataTypes.STRINGS_ONLY, 1, 2));
     private final KeyCounts tally = keyspace.tally();
     private final Slot first = keyspace.slot(1);
     private final Slot second = keyspace.slot(2);
@@ -45,7 +46,8 @@ class KeyCountsTest {
 
     @Test
     void theSearchForExpiringKeysFindsOnlyServedSlots() {
-        Keyspace sparse = Locked.lock(Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 255, 700, 1024, 16383));
+        Keyspace sparse =
+                Locked.lock(Keyspace.ofSlots(NodeRuntime.system(), DataTypes.STRINGS_ONLY, 255, 700, 1024, 16383));
         for (int index : new int[] {255, 700, 1024, 16383}) {
             sparse.slot(index).become(index == 700 ? Slot.Role.REPLICA : Slot.Role.PRIMARY, true);
             add(sparse.slot(index), "a", 1000);
@@ -72,7 +74,8 @@ class KeyCountsTest {
 
     @Test
     void swappedKeysCountInTheirNewDatabase() {
-        Keyspace other = Locked.lock(new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(), keyspace.memory()));
+        Keyspace other = Locked.lock(
+                new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), keyspace.memory()));
         first.become(Slot.Role.PRIMARY, true);
         other.slot(1).become(Slot.Role.PRIMARY, true);
         add(other.slot(1), "a", 1000);

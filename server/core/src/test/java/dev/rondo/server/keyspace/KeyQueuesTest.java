@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ class KeyQueuesTest {
     private static final byte[] KEY = Ascii.bytes("key");
     private static final byte[] OTHER = Ascii.bytes("other");
 
-    private final Slot slot = new Slot(0, 0, new TrackingTable(), new MemoryUse(), new SlotIndexes());
+    private final Slot slot = new Slot(
+            0, 0, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes());
     private final List<String> told = new ArrayList<>();
 
     private final class Waiter implements KeyWaiter {

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 
 /** Slots of tests with one thread, which holds all locks from the start. */
@@ -8,7 +9,7 @@ public final class Locked {
 
     /** A slot that the calling thread has locked. */
     public static Slot slot(int index) {
-        return lock(new Keyspace(0, DataTypes.STRINGS_ONLY).slot(index));
+        return lock(new Keyspace(NodeRuntime.system(), 0, DataTypes.STRINGS_ONLY).slot(index));
     }
 
     public static Slot lock(Slot slot) {
@@ -18,7 +19,7 @@ public final class Locked {
 
     /** A database with all slots locked by the calling thread. */
     public static Keyspace keyspace() {
-        return lock(new Keyspace(0, DataTypes.STRINGS_ONLY));
+        return lock(new Keyspace(NodeRuntime.system(), 0, DataTypes.STRINGS_ONLY));
     }
 
     public static Keyspace lock(Keyspace keyspace) {

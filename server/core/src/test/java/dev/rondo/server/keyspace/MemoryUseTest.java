@@ -6,13 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class MemoryUseTest {
-    private final Databases databases = new Databases(2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
+    private final Databases databases =
+            new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
     private final MemoryUse memory = databases.memory();
     private final Slot slot = Locked.lock(databases.get(0)).slot(3);
 

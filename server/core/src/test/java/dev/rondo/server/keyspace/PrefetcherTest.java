@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
@@ -13,7 +14,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PrefetcherTest {
-    private final Keyspace keyspace = new Keyspace(0, DataTypes.STRINGS_ONLY);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, DataTypes.STRINGS_ONLY);
     private final Prefetcher prefetcher = new Prefetcher();
 
     private static byte[][] request(String... words) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.slab.Slabs;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,8 @@ class ReclaimerTest {
     private static final int SLOTS = 4;
     private static final long AMPLE_NS = TimeUnit.HOURS.toNanos(1);
 
-    private final Databases databases = new Databases(2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
+    private final Databases databases =
+            new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
     private final MemoryUse memory = databases.memory();
     private final Slabs slabs = memory.slabs();
     private long nowNs;

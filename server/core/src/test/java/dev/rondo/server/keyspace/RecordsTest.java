@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.resp.Ascii;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 class RecordsTest {
     private static final byte[] KEY = Ascii.bytes("key");
 
-    private final MemoryUse memory = new MemoryUse();
+    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
     private final Slot slot = newSlot();
 
     private record State(Key value, long expireAtMs, long version, int useMark) {
@@ -60,7 +61,7 @@ class RecordsTest {
     }
 
     private Slot newSlot() {
-        return Locked.lock(new Slot(0, 7, new TrackingTable(), memory, new SlotIndexes()));
+        return Locked.lock(new Slot(0, 7, new TrackingTable(NodeRuntime.system()), memory, new SlotIndexes()));
     }
 
     private static byte[] bytes(Random random) {
@@ -247,8 +248,8 @@ class RecordsTest {
     @Test
     void compactionFindsARecordAfterASwapAndLeavesOthersAlone() {
         List<Keyspace> keyspaces = List.of(
-                new Keyspace(0, DataTypes.STRINGS_ONLY, new TrackingTable(), memory),
-                new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(), memory));
+                new Keyspace(0, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), memory),
+                new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), memory));
         RecordMover mover = new RecordMover(memory.slabs(), () -> keyspaces);
         Slot one = Locked.lock(keyspaces.get(0).slotOf(KEY));
         Slot other = Locked.lock(keyspaces.get(1).slotOf(KEY));

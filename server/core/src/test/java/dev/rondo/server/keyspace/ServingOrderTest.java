@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.AbstractList;
@@ -35,7 +36,7 @@ class ServingOrderTest {
         Random random = new Random(seed);
         List<Slot> all = slots(12);
         List<Slot> borrowed = new ArrayList<>();
-        ServingOrder order = new ServingOrder(all.subList(0, 8), borrowed);
+        ServingOrder order = new ServingOrder(NodeRuntime.system(), all.subList(0, 8), borrowed);
         for (int i = 0; i < 20; i++) {
             all.get(random.nextInt(8)).listeners().touchQueue(Ascii.decimal(random.nextInt(KEYS)));
         }
@@ -71,7 +72,7 @@ class ServingOrderTest {
                 return all.size();
             }
         };
-        ServingOrder order = new ServingOrder(counted, List.of());
+        ServingOrder order = new ServingOrder(NodeRuntime.system(), counted, List.of());
         List<Slot> served = new ArrayList<>();
         for (Slot slot = order.next(); slot != null; slot = order.next()) {
             slot.listeners().pollTouchedQueue();
@@ -92,7 +93,9 @@ class ServingOrderTest {
     /** Locked slots, each with a client that waits for some keys. */
     private static List<Slot> slots(int count) {
         Keyspace keyspace = Keyspace.ofSlots(
-                DataTypes.STRINGS_ONLY, IntStream.range(0, count).toArray());
+                NodeRuntime.system(),
+                DataTypes.STRINGS_ONLY,
+                IntStream.range(0, count).toArray());
         List<Slot> slots = Locked.lock(keyspace).slots();
         for (Slot slot : slots) {
             for (int key = 0; key < KEYS; key++) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import java.lang.reflect.Proxy;
 import java.util.Comparator;
@@ -15,7 +16,8 @@ import net.jqwik.api.constraints.Size;
 import org.junit.jupiter.api.Test;
 
 class SlotLocksTest {
-    private static final Databases DATABASES = new Databases(2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
+    private static final Databases DATABASES =
+            new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
 
     @Property
     void everySlotIsLockedOnceInTheOrderOfDatabaseAndIndex(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SlotSetTest {
     private static final byte[] KEY = Ascii.bytes("key");
 
-    private final Keyspace keyspace = new Keyspace(0, DataTypes.STRINGS_ONLY);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, DataTypes.STRINGS_ONLY);
     private final SlotSet set = new SlotSet();
 
     private void add(int... slots) {

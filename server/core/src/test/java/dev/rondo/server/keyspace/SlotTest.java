@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,8 @@ import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
 class SlotTest {
-    private final Slot slot = Locked.lock(new Slot(0, 7, new TrackingTable(), new MemoryUse(), new SlotIndexes()));
+    private final Slot slot = Locked.lock(new Slot(
+            0, 7, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes()));
 
     @Property(tries = 200)
     void countsKeysAndExpiries(@ForAll long seed) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotBudgetTest {
     private static final long MB = 1 << 20;
 
-    private final MemoryUse memory = new MemoryUse();
+    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
     private long nowMs;
     private int drops;
     private final SnapshotBudget budget = new SnapshotBudget(memory, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class StoredKeyTest {
     private static final byte[] NAME = Ascii.bytes("session:{42}");
 
-    private final Keyspace keyspace = Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 0);
+    private final Keyspace keyspace = Keyspace.ofSlots(NodeRuntime.system(), DataTypes.STRINGS_ONLY, 0);
     private final Slot slot = Locked.lock(keyspace.slot(0));
 
     @Test

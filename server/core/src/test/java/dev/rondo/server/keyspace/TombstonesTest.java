@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ class TombstonesTest {
     private static final long MAX_BYTES = 10_000;
 
     private final TombstoneBudget tombstoneBudget = new TombstoneBudget(MAX_BYTES);
-    private final Slot slot = new Slot(0, 7, new TrackingTable(), new MemoryUse(), new SlotIndexes());
+    private final Slot slot = new Slot(
+            0, 7, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes());
 
     @BeforeEach
     void lock() {

@@ -4,13 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class TrackedBytesTest {
-    private final TrackingTable table = new TrackingTable(10_000);
+    private final TrackingTable table = new TrackingTable(NodeRuntime.system(), 10_000);
     private final TrackedKeys tracked = new TrackedKeys(table);
     private final List<byte[]> invalidated = new ArrayList<>();
     private final KeyTracker reader = new KeyTracker() {

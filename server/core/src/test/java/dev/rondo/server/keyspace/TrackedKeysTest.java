@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -16,8 +17,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TrackedKeysTest {
     private static final byte[] KEY = Ascii.bytes("k");
 
-    private final TrackingTable table = new TrackingTable();
-    private final Slot slot = new Slot(0, 0, table, new MemoryUse(), new SlotIndexes());
+    private final TrackingTable table = new TrackingTable(NodeRuntime.system());
+    private final Slot slot = new Slot(0, 0, table, new MemoryUse(NodeRuntime.system()), new SlotIndexes());
     private final List<String> told = new ArrayList<>();
     private final KeyTracker reader = new Reader();
 
@@ -171,7 +172,7 @@ class TrackedKeysTest {
     @Test
     @Timeout(20)
     void anEvictionGoesStraightToASlotWithTrackedKeys() {
-        Databases databases = new Databases(1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
+        Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
         databases.tracking().maxKeys(1000);
         Slot only = Locked.lock(databases.get(0).slot(77));
         for (int i = 0; i < 300_000; i++) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import com.dynatrace.hash4j.hashing.Hashing;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
@@ -220,7 +221,7 @@ public final class CommandTester {
             publisher.choose("KAa");
             CommitPath path = (made, atMs) ->
                     IntStream.range(0, made.size()).mapToObj(made::command).forEach(effects::add);
-            Databases databases = new Databases(1, Slot.Role.PRIMARY, types);
+            Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, types);
             call = new Call(
                     databases,
                     path,

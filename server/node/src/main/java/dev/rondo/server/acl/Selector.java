@@ -1,5 +1,6 @@
 package dev.rondo.server.acl;
 
+import dev.rondo.runtime.Copies;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -33,8 +34,8 @@ final class Selector {
         futureCommands = rules.futureCommands;
         allowed = rules.allowed.clone();
         allCommands = isFull(allowed);
-        firstArguments = rules.firstArguments.entrySet().stream()
-                .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, each -> List.copyOf(each.getValue())));
+        firstArguments = Copies.mapOf(rules.firstArguments.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> List.copyOf(each.getValue()))));
         commandRules = List.copyOf(rules.commandRules);
         allKeys = rules.allKeys;
         keys = List.copyOf(rules.keys.values());
@@ -78,8 +79,8 @@ final class Selector {
         return IntStream.range(0, allowed.length).allMatch(i -> (other.allowed[i] & ~allowed[i]) == 0)
                 && (allCommands || firstArguments.entrySet().containsAll(other.firstArguments.entrySet()))
                 && (databases == null || other.databases != null && databases.containsAll(other.databases))
-                && (allKeys || !other.allKeys && Set.copyOf(keys).containsAll(other.keys))
-                && (allChannels || !other.allChannels && Set.copyOf(channels).containsAll(other.channels));
+                && (allKeys || !other.allKeys && Copies.setOf(keys).containsAll(other.keys))
+                && (allChannels || !other.allChannels && Copies.setOf(channels).containsAll(other.channels));
     }
 
     boolean hasAllKeys() {

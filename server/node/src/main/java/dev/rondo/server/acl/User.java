@@ -2,6 +2,7 @@ package dev.rondo.server.acl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.runtime.Copies;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class User {
     /** Whether every password of the earlier user is still accepted. */
     public boolean keepsPasswordsOf(User before) {
         return needsNoPassword
-                || !before.needsNoPassword && Set.copyOf(passwordHashes).containsAll(before.passwordHashes);
+                || !before.needsNoPassword && Copies.setOf(passwordHashes).containsAll(before.passwordHashes);
     }
 
     public boolean isEnabled() {

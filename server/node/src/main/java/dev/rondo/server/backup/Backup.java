@@ -1,5 +1,9 @@
 package dev.rondo.server.backup;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.backup.ClusterLinks.LinkedNode;
 import dev.rondo.server.backup.store.BackupManifest;
 import dev.rondo.server.backup.store.BackupManifest.Part;
@@ -20,12 +24,14 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,6 +52,9 @@ public final class Backup {
     /** A stream can take longer than the patience. So many rounds with only broken streams renew it. */
     private static final int MAX_BROKEN_ROUNDS = 3;
 
+    /** So many nodes are read at once. */
+    private static final int MAX_THREADS = 1024;
+
     /** Slots of one node. {@code keys} is 0 until they are taken. */
     private record NodeSlots(SnapshotLink link, BitSet slots, long keys) {}
 
@@ -53,11 +62,12 @@ public final class Backup {
         T run(NodeSlots source) throws IOException;
     }
 
+    private final NodeRuntime runtime;
     private final ClusterLinks links;
     private final BackupStore store;
     private final String folder;
     private final Progress progress;
-    private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "backup-part"));
+    private final ExecutorService threads;
     private final Queue<Part> parts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger files = new AtomicInteger();
     private final AtomicLong keysDone = new AtomicLong();
@@ -66,7 +76,9 @@ public final class Backup {
     private String obstacle = "no node serves them";
 
     /** @param name of the new folder in the store */
-    public Backup(ClusterLinks links, BackupStore store, String name, Progress progress) {
+    public Backup(NodeRuntime runtime, ClusterLinks links, BackupStore store, String name, Progress progress) {
+        this.runtime = runtime;
+        this.threads = runtime.newExecutor("backup-part", MAX_THREADS);
         this.links = links;
         this.store = store;
         this.folder = name + "/";
@@ -78,7 +90,7 @@ public final class Backup {
         if (!store.list(folder).isEmpty()) {
             throw new IOException(store.locate(folder) + " exists already");
         }
-        Instant time = Instant.ofEpochMilli(System.currentTimeMillis());
+        Instant time = Instant.ofEpochMilli(runtime.wallMs());
         try {
             collect(patience);
             BackupManifest manifest = new BackupManifest(
@@ -93,7 +105,7 @@ public final class Backup {
         } catch (IOException | InterruptedException | RuntimeException e) {
             threads.shutdownNow();
             try {
-                threads.awaitTermination(RespLink.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+                runtime.await(threads::awaitTermination, TimeUnit.MILLISECONDS.toNanos(RespLink.TIMEOUT_MS));
                 discardParts();
                 store.delete(folder);
             } catch (IOException second) {
@@ -107,16 +119,14 @@ public final class Backup {
     }
 
     /** Tells the nodes of a backup, for their metrics. The backup is good even if this fails. */
-    public static void announce(ClusterLinks links, BackupManifest manifest) {
+    public static void announce(NodeRuntime runtime, ClusterLinks links, BackupManifest manifest) {
         try {
             for (LinkedNode node : links.connect(absent -> {})) {
                 node.link()
                         .call(
                                 SnapshotStep.DONE,
                                 Long.toString(Math.max(
-                                        0,
-                                        System.currentTimeMillis()
-                                                - manifest.time().toEpochMilli())));
+                                        0, runtime.wallMs() - manifest.time().toEpochMilli())));
             }
         } catch (IOException e) {
             log.warn("Not all nodes know of the new backup: {}", e.getMessage());
@@ -124,7 +134,7 @@ public final class Backup {
     }
 
     private void collect(Duration patience) throws IOException, InterruptedException {
-        long advancedAtNs = System.nanoTime();
+        long advancedAtNs = runtime.nanoTime();
         int brokenRounds = 0;
         while (true) {
             int before = parts.size();
@@ -138,12 +148,12 @@ public final class Backup {
                 discardParts();
             }
             if (parts.size() > before || files.get() > filesBefore && ++brokenRounds <= MAX_BROKEN_ROUNDS) {
-                advancedAtNs = System.nanoTime();
-            } else if (System.nanoTime() - advancedAtNs >= patience.toNanos()) {
+                advancedAtNs = runtime.nanoTime();
+            } else if (runtime.nanoTime() - advancedAtNs >= patience.toNanos()) {
                 throw new IOException(
                         "the backup was given up without " + missing().cardinality() + " slots: " + obstacle);
             }
-            Thread.sleep(RETRY_MS);
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
         }
     }
 
@@ -223,12 +233,13 @@ public final class Backup {
         if (isRoundLost) {
             return results;
         }
-        CompletionService<T> running = new ExecutorCompletionService<>(threads);
+        BlockingQueue<Future<T>> ended = new LinkedBlockingQueue<>();
+        CompletionService<T> running = new ExecutorCompletionService<>(threads, ended);
         sources.forEach(source -> running.submit(() -> task.run(source)));
         IOException fatal = null;
         for (int i = 0; i < sources.size(); i++) {
             try {
-                results.add(running.take().get());
+                results.add(runtime.get(requireNonNull(runtime.poll(ended, Waits.FOREVER))));
             } catch (ExecutionException e) {
                 if (isRoundLost) {
                     continue; // the first failure is the cause

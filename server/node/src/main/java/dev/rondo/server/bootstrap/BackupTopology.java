@@ -49,7 +49,9 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
                 .orElseThrow(() -> new UnavailableException(peer + " can't be reached"));
         ChannelOpener transport = new GatewayTopology(cluster).transportTo(member);
         return new RespLink(
-                peer, () -> RespClient.connect(transport, RespLink.TIMEOUT_MS), List.of("RONDO", "LINK", "BACKUP"));
+                peer,
+                () -> RespClient.connect(cluster.transport().sockets(), transport, RespLink.TIMEOUT_MS),
+                List.of("RONDO", "LINK", "BACKUP"));
     }
 
     @Override

@@ -60,7 +60,7 @@ record ClusterJoin(
         } else {
             raft.resume();
         }
-        BusConfig bus = address.bus(peers, startNs);
+        BusConfig bus = address.bus(peers, node.runtime().nanoTime() - startNs);
         cluster.join(raft == null ? bus : bus.withSecurity(bus.security().inRaftCluster(raft::clusterMark)), tables);
         config.whenChanged(() -> cluster.bus().setZoneAndWeight(config.get(Config.ZONE), config.get(Config.WEIGHT)));
         state.joined();

@@ -2,6 +2,8 @@ package dev.rondo.server.bootstrap;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ThreadOptions;
 import dev.rondo.server.cluster.GracefulLeave;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import java.util.function.BooleanSupplier;
@@ -17,21 +19,24 @@ import org.slf4j.LoggerFactory;
 final class Departure {
     private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
+    private final NodeRuntime runtime;
     private final @Nullable RaftCluster raft; // null in the other commit modes
     private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
     private final LongSupplier leaveTimeoutMs;
     private final Runnable stop;
-    /** Does the handover for the newest request. Changed under the monitor of this. */
-    private volatile @Nullable Thread newest;
+    /** Stands for the newest request. Changed under the monitor of this. */
+    private volatile @Nullable Object newest;
 
     private volatile boolean wantsRestart;
     private boolean isOverruled; // guarded by this
 
     Departure(
+            NodeRuntime runtime,
             @Nullable RaftCluster raft,
             @Nullable GracefulLeave gracefulLeave,
             LongSupplier leaveTimeoutMs,
             Runnable stop) {
+        this.runtime = runtime;
         this.raft = raft;
         this.gracefulLeave = gracefulLeave;
         this.leaveTimeoutMs = leaveTimeoutMs;
@@ -72,20 +77,18 @@ final class Departure {
 
     /** Runs a handover on a new thread. The node stops if it returns true, and otherwise takes its places back. */
     private synchronized void depart(BooleanSupplier handover, boolean restarts) {
-        Thread thread = new Thread(
-                () -> {
-                    if (end(handover.getAsBoolean(), restarts)) {
-                        stop.run();
-                    }
-                },
-                "leave");
-        newest = thread;
-        thread.start();
+        Object request = new Object();
+        runtime.spawn(ThreadOptions.keepingJvm("leave"), () -> {
+            if (end(request, handover.getAsBoolean(), restarts)) {
+                stop.run();
+            }
+        });
+        newest = request;
     }
 
     /** Returns whether the caller must stop the node. A newer request, or a stop, overrules the caller's request. */
-    private synchronized boolean end(boolean mayStop, boolean restarts) {
-        if (isOverruled || !Thread.currentThread().equals(newest)) {
+    private synchronized boolean end(Object request, boolean mayStop, boolean restarts) {
+        if (isOverruled || !request.equals(newest)) {
             return false;
         }
         if (mayStop) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitStats;
@@ -29,12 +30,18 @@ final class GroupPorts {
     private final PrimaryRouter router;
     private final RoleCommands role;
 
-    GroupPorts(Group group, Transport transport, Config config, Housekeeping housekeeping, PrimaryRole primaryRole) {
+    GroupPorts(
+            NodeRuntime runtime,
+            Group group,
+            Transport transport,
+            Config config,
+            Housekeeping housekeeping,
+            PrimaryRole primaryRole) {
         this.group = group;
         this.transport = transport;
         this.config = config;
         this.housekeeping = housekeeping;
-        this.router = new PrimaryRouter(group, transport, config, housekeeping);
+        this.router = new PrimaryRouter(runtime, group, transport, config, housekeeping);
         this.role = new RoleCommands(group, router, primaryRole);
     }
 

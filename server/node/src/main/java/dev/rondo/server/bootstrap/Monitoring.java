@@ -3,12 +3,14 @@ package dev.rondo.server.bootstrap;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.safety.Safety;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.PageServer;
 import dev.rondo.server.net.PageServer.Answer;
 import dev.rondo.server.net.PageServer.Query;
+import dev.rondo.server.net.Sockets;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
@@ -49,23 +51,14 @@ final class Monitoring implements AutoCloseable {
     private final @Nullable SafetyCheck check;
     private final ExpositionFormatWriter openMetrics = OpenMetricsTextFormatWriter.create();
     private final ExpositionFormatWriter plainText = PrometheusTextFormatWriter.create();
-    private final PageServer server = new PageServer(Map.of(
-            "/metrics",
-            this::metrics,
-            "/live",
-            query -> completedFuture(live()),
-            "/ready",
-            query -> completedFuture(ready()),
-            "/safe",
-            query -> safe(),
-            "/stoppable",
-            this::stoppable));
+    private final PageServer server;
+    private final NodeRuntime runtime;
 
     private volatile @Nullable Safety lastSafety;
 
     // All three belong to the thread of the server.
     private final Map<String, Answer> latest = new HashMap<>(); // by type
-    private long collectedAtNs = System.nanoTime() - MAX_AGE_NS;
+    private long collectedAtNs;
     private MetricSnapshots collected = new MetricSnapshots();
 
     /**
@@ -74,7 +67,22 @@ final class Monitoring implements AutoCloseable {
      * @param parts add their metrics
      * @param check null without a cluster
      */
-    Monitoring(List<Consumer<Metrics>> parts, Health health, @Nullable SafetyCheck check) {
+    Monitoring(Sockets sockets, List<Consumer<Metrics>> parts, Health health, @Nullable SafetyCheck check) {
+        this.runtime = sockets.runtime();
+        this.collectedAtNs = runtime.nanoTime() - MAX_AGE_NS;
+        this.server = new PageServer(
+                sockets,
+                Map.of(
+                        "/metrics",
+                        this::metrics,
+                        "/live",
+                        query -> completedFuture(live()),
+                        "/ready",
+                        query -> completedFuture(ready()),
+                        "/safe",
+                        query -> safe(),
+                        "/stoppable",
+                        this::stoppable));
         this.parts = parts;
         this.health = health;
         this.check = check;
@@ -85,7 +93,7 @@ final class Monitoring implements AutoCloseable {
     }
 
     private CompletableFuture<Answer> metrics(Query query) {
-        boolean isCached = System.nanoTime() - collectedAtNs < MAX_AGE_NS;
+        boolean isCached = runtime.nanoTime() - collectedAtNs < MAX_AGE_NS;
         if (isCached) {
             return completedFuture(page(query.accept()));
         }
@@ -105,11 +113,11 @@ final class Monitoring implements AutoCloseable {
         fresh.thenAccept(safety -> lastSafety = safety);
         return previous == null
                 ? fresh
-                : fresh.copy().completeOnTimeout(previous, SURVEY_WAIT_MS, TimeUnit.MILLISECONDS);
+                : runtime.completeOnTimeout(fresh.copy(), previous, TimeUnit.MILLISECONDS.toNanos(SURVEY_WAIT_MS));
     }
 
     private Answer metrics(@Nullable String accept, Consumer<Metrics> safety) {
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         if (nowNs - collectedAtNs >= MAX_AGE_NS) {
             collected = collect(safety);
             collectedAtNs = nowNs;
@@ -174,22 +182,22 @@ final class Monitoring implements AutoCloseable {
             return completedFuture(NO_CLUSTER);
         }
         CompletableFuture<Answer> answer = new CompletableFuture<>();
-        awaitStoppable(check, System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(waitS)), answer);
+        awaitStoppable(check, runtime.nanoTime() + TimeUnit.SECONDS.toNanos(Long.parseLong(waitS)), answer);
         return answer;
     }
 
-    private static void awaitStoppable(SafetyCheck check, long deadlineNs, CompletableFuture<Answer> answer) {
+    private void awaitStoppable(SafetyCheck check, long deadlineNs, CompletableFuture<Answer> answer) {
         check.check().thenAccept(safety -> {
             Safety.NodeVerdict verdict = safety.of(check.self());
             String refusal = verdict.stopRefusal();
             if (refusal == null) {
                 String warning = verdict.stopWarning() == null ? "" : "\nWarning: " + verdict.stopWarning();
                 answer.complete(Answer.text(OK, "The node may be stopped." + warning));
-            } else if (answer.isCancelled() || System.nanoTime() - deadlineNs >= 0) {
+            } else if (answer.isCancelled() || runtime.nanoTime() - deadlineNs >= 0) {
                 answer.complete(Answer.text(UNAVAILABLE, refusal));
             } else {
-                CompletableFuture.delayedExecutor(RECHECK_MS, TimeUnit.MILLISECONDS, Runnable::run)
-                        .execute(() -> awaitStoppable(check, deadlineNs, answer));
+                runtime.after(
+                        TimeUnit.MILLISECONDS.toNanos(RECHECK_MS), () -> awaitStoppable(check, deadlineNs, answer));
             }
         });
     }

@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.backup.node.SnapshotSessions;
@@ -117,6 +118,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeAssembly {
 
+    private final Platform platform;
+    private final NodeRuntime runtime;
     private final Config config;
     private final BindAddresses addresses;
     private final ClusterAddress address;
@@ -125,8 +128,8 @@ final class NodeAssembly {
     private final Clock clock;
     private final CommandStats stats = new CommandStats(Commands.MAX_COMMANDS);
     private final AtomicReference<Node> node = new AtomicReference<>();
-    private final Housekeeping housekeeping = new Housekeeping();
-    private final SlowReplyExecutor slowReplies = new SlowReplyExecutor();
+    private final Housekeeping housekeeping;
+    private final SlowReplyExecutor slowReplies;
     private final HeapMeter heap;
     private final Watchdog watchdog;
     private final PauseGate pauseGate = new PauseGate();
@@ -161,26 +164,35 @@ final class NodeAssembly {
 
     /** Adds each part that has threads or open files to {@code rollback}. The caller must run it after a failure. */
     NodeAssembly(
-            Config config, BindAddresses addresses, DataDirectory directory, TestHooks hooks, StartupCleanup rollback)
+            Platform platform,
+            Config config,
+            BindAddresses addresses,
+            DataDirectory directory,
+            TestHooks hooks,
+            StartupCleanup rollback)
             throws StartException {
-        rollback.add(housekeeping, Housekeeping::close);
+        this.platform = platform;
+        this.runtime = platform.runtime();
+        this.housekeeping = rollback.add(new Housekeeping(runtime), Housekeeping::close);
+        this.slowReplies = new SlowReplyExecutor(runtime);
         this.config = config;
         this.addresses = addresses;
         this.address = new ClusterAddress(config, addresses);
         this.directory = directory;
         this.hooks = hooks;
-        this.watchdog = new Watchdog(() -> config.get(Config.NODE_TIMEOUT_MS));
-        ClusterClock ofRaft =
-                ConfiguredCommits.usesRaft(config) ? new ClusterClock(hooks.clock(), System::nanoTime) : null;
-        this.clock = ofRaft == null ? hooks.clock() : ofRaft;
-        Observers observers = new Observers(clock);
+        this.watchdog = new Watchdog(runtime, () -> config.get(Config.NODE_TIMEOUT_MS));
+        Clock wall = hooks.clock().apply(Clock.of(runtime));
+        ClusterClock ofRaft = ConfiguredCommits.usesRaft(config) ? new ClusterClock(wall, runtime::nanoTime) : null;
+        this.clock = ofRaft == null ? wall : ofRaft;
+        Observers observers = new Observers(runtime, clock);
 
         DataTypes types = new DataTypes(hooks.types());
         Databases databases = isSharded()
-                ? Databases.sharded(Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)), types)
-                : new Databases(config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
+                ? Databases.sharded(
+                        runtime, Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)), types)
+                : new Databases(runtime, config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
         databases.tracking().messenger(task -> housekeeping.after(0, task));
-        this.heap = new HeapMeter(databases.memory());
+        this.heap = new HeapMeter(runtime, databases.memory());
         if (config.form().hasPeers()) {
             heap.tick(); // the first report and the first syncs need the limit
         }
@@ -188,34 +200,34 @@ final class NodeAssembly {
         this.feed = new ReplicaFeed(config, databases, this::primaryTerm, this::replicationId);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(), this::holdBack);
         this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
-        this.scripts = new ScriptLanes(this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        this.scripts =
+                new ScriptLanes(runtime, this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.group = raft == null ? null : raft.group();
 
-        this.gracefulLeave =
-                cluster == null ? null : new GracefulLeave(cluster, databases.get(0), hooks.redirectTime());
+        this.gracefulLeave = cluster == null ? null : new GracefulLeave(cluster, databases.get(0));
         this.safety = cluster == null ? null : newSafetyCheck(cluster);
         Users users = new Users();
-        Clients clients = new Clients(clock, users);
+        Clients clients = new Clients(runtime, clock, users);
         this.state = cluster == null ? null : rollback.add(clusterState(cluster), ClusterState::close);
         NetworkStats network = new NetworkStats();
         Info info = new Info();
-        ConfiguredTls tls = new ConfiguredTls();
+        ConfiguredTls tls = new ConfiguredTls(runtime);
         NodeParts parts = nodeParts(info, network, tls);
         this.following = new Following(parts, new FollowingHost(), feed, directory.path());
         this.primaryRole = new PrimaryRole(following, feed);
         this.groupPorts = cluster == null || group == null
                 ? null
-                : new GroupPorts(group, cluster.transport(), config, housekeeping, primaryRole);
+                : new GroupPorts(runtime, group, cluster.transport(), config, housekeeping, primaryRole);
         this.gateway = cluster == null ? null : new Gateway(new GatewayTopology(cluster), parts);
         BackupTopology topology = cluster == null ? null : new BackupTopology(cluster, raft);
-        this.snapshotSessions = new SnapshotSessions(config, this::node, snapshotNeeds(), topology);
-        this.backups = new BackupSchedule(snapshotSessions);
+        this.snapshotSessions = new SnapshotSessions(runtime, config, this::node, snapshotNeeds(), topology);
+        this.backups = new BackupSchedule(runtime, snapshotSessions);
         node.set(newNode(databases, parts, users, clients, observers));
-        this.listener = new Listener(listenerSettings(), this::newHandler, network);
+        this.listener = new Listener(platform.sockets(), listenerSettings(), this::newHandler, network);
         rollback.add(listener, Listener::close);
         tls.apply(config, listener, housekeeping);
-        this.nodeInfo = new NodeInfo(this::node, config, network, broker, watchdog, listener::port);
+        this.nodeInfo = new NodeInfo(platform.sockets(), this::node, config, network, broker, watchdog, listener::port);
         nodeInfo.addTo(info, text -> primaryRole.writeInfo(text, 0, List.of(), false));
         if (cluster != null) {
             connect(cluster, info);
@@ -281,6 +293,7 @@ final class NodeAssembly {
         PeriodicTasks tasks =
                 new PeriodicTasks(node(), config, housekeeping, heap, nodeInfo, liveConfig, activeExpiry, cluster);
         return new StartSequence(
+                platform.sockets(),
                 config,
                 addresses,
                 node(),
@@ -296,7 +309,7 @@ final class NodeAssembly {
     /** See {@link NodeLifecycle#check}. */
     void checkRestart(Config next) throws StartException {
         StartChecks.run(next);
-        BindAddresses.afterRestart(next, config);
+        BindAddresses.afterRestart(platform.sockets(), next, config);
         ConfiguredTls.check(next);
         next.renames().of(node().commands().commands());
         new ConfiguredUsers(next, new Users(), node().access().rules()).load();
@@ -331,12 +344,14 @@ final class NodeAssembly {
     void ownJvm() {
         MemoryUse memory = node().databases().memory();
         GcPacing.ofJvm(memory).ifPresent(pacing -> housekeeping.every(PeriodicTasks.TICK_MS, pacing::tick));
-        HeapTrimmer.ofJvm(memory)
-                .ifPresent(trimmer -> housekeeping.every(PeriodicTasks.TICK_MS, () -> trimmer.tick(System.nanoTime())));
+        HeapTrimmer.ofJvm(runtime, memory)
+                .ifPresent(
+                        trimmer -> housekeeping.every(PeriodicTasks.TICK_MS, () -> trimmer.tick(runtime.nanoTime())));
     }
 
     private NodeParts nodeParts(Info info, NetworkStats network, ConfiguredTls tls) {
         return new NodeParts(
+                platform.sockets(),
                 this::node,
                 config,
                 info,
@@ -366,6 +381,7 @@ final class NodeAssembly {
         AccessControl access = new AccessControl(users, table, config);
         clients.whenOpened(access::logInByCertificate);
         return new Node(
+                runtime,
                 table,
                 databases,
                 cluster == null || group != null ? Ownership.ALL_SLOTS : cluster.ownership(),
@@ -397,11 +413,11 @@ final class NodeAssembly {
 
     private Console newConsole(ConfiguredTls tls, Users users, StartupCleanup rollback) {
         ConsoleNodes nodes = new ConsoleNodes(cluster, tls, addresses.forLocalClients(), config);
-        return rollback.add(new Console(nodes, users, node().commands()), Console::close);
+        return rollback.add(new Console(platform.sockets(), nodes, users, node().commands()), Console::close);
     }
 
     private Monitoring newMonitoring(StartupCleanup rollback) {
-        return rollback.add(new Monitoring(metrics(), health, safety), Monitoring::close);
+        return rollback.add(new Monitoring(platform.sockets(), metrics(), health, safety), Monitoring::close);
     }
 
     private SafetyCheck newSafetyCheck(ClusterService of) {
@@ -559,7 +575,7 @@ final class NodeAssembly {
 
     /** Connects the parts that only a cluster has with the other parts. */
     private void connect(ClusterService of, Info info) {
-        of.transport().routeBy(hooks.routes());
+
         if (isSharded()) {
             connectSlots(of, info);
         } else {
@@ -659,11 +675,13 @@ final class NodeAssembly {
                     config.form(),
                     this::groupData,
                     time,
+                    Duration.ofMillis(config.get(Config.ELECTION_TIMEOUT_MS)),
                     directory.path(),
                     config.get(Config.JOIN),
                     this::placementSettings,
                     SingleServerData.exists(config)
-                            ? new SingleServerData(config, snapshotNeeds(), this::node, () -> requireNonNull(state))
+                            ? new SingleServerData(
+                                    runtime, config, snapshotNeeds(), this::node, () -> requireNonNull(state))
                             : null,
                     this::holdBack,
                     this::stopRefused);
@@ -695,13 +713,16 @@ final class NodeAssembly {
 
     private ClusterService clusterService(Databases databases) throws StartException {
         // The service gives roles to slots. Those of a replicated server have none, so it gets slots without keys.
-        Databases placed = isSharded() ? databases : new Databases(1, Slot.Role.ABSENT, databases.types());
+        Databases placed = isSharded() ? databases : new Databases(runtime, 1, Slot.Role.ABSENT, databases.types());
         Journal journal = ConfiguredCommits.usesRaft(config)
                 ? Journal.NONE
                 : storage.aofJournal(command -> node().commands().storedKeysOf(command), history);
-        NodeIdFile idFile = NodeIdFile.open(directory.path(), config.get(Config.NODE_NAME), hooks.versions());
+        NodeIdFile idFile = NodeIdFile.open(
+                runtime.secureRandom(), directory.path(), config.get(Config.NODE_NAME), hooks.versions());
         return new ClusterService(
-                address.member(idFile.id()),
+                platform.sockets(),
+                platform.groups(),
+                address.member(idFile.id(), runtime),
                 idFile,
                 placed.get(0),
                 hooks.tombstoneBudget().get(),
@@ -711,7 +732,7 @@ final class NodeAssembly {
                 command -> node().commands().storedKeysOf(command),
                 hooks.effects().apply(replayer::apply),
                 new ClusterMessages(broker),
-                ReplicationSettings.DEFAULT.with(journal, eventLoops()),
+                ReplicationSettings.of(runtime).with(journal, eventLoops()),
                 watchdog,
                 this::stopRefused,
                 this::slotLeft);
@@ -744,7 +765,7 @@ final class NodeAssembly {
     /** By default, one core is left to replication, the disk and the garbage collector. */
     private int eventLoops() {
         int loops = config.get(Config.IO_THREADS);
-        return loops > 0 ? loops : Math.max(1, Runtime.getRuntime().availableProcessors() - 1);
+        return loops > 0 ? loops : Math.max(1, runtime.processors() - 1);
     }
 
     private ListenerSettings listenerSettings() {

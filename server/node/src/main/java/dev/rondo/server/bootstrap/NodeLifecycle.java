@@ -10,7 +10,6 @@ import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.group.Group;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +30,8 @@ public final class NodeLifecycle implements AutoCloseable {
      *
      * @throws StartException with a sentence that says why the node can't start
      */
-    public static NodeLifecycle start(Config config, TestHooks hooks) throws StartException {
-        NodeLifecycle node = prepare(config, hooks, System.nanoTime());
+    public static NodeLifecycle start(Platform platform, Config config, TestHooks hooks) throws StartException {
+        NodeLifecycle node = prepare(platform, config, hooks, platform.runtime().nanoTime());
         node.open();
         return node;
     }
@@ -43,15 +42,17 @@ public final class NodeLifecycle implements AutoCloseable {
      *
      * @param startNs {@link System#nanoTime} when the start began
      */
-    public static NodeLifecycle prepare(Config config, TestHooks hooks, long startNs) throws StartException {
+    public static NodeLifecycle prepare(Platform platform, Config config, TestHooks hooks, long startNs)
+            throws StartException {
         checkFolderVersion(config, hooks);
         StartChecks.run(config);
-        BindAddresses addresses = BindAddresses.of(config);
-        DataDirectory directory = DataDirectory.open(Path.of(config.get(Config.DIR)));
+        BindAddresses addresses = BindAddresses.of(platform.sockets(), config);
+        DataDirectory directory = DataDirectory.open(config.dir());
         StartupCleanup rollback = new StartupCleanup();
         rollback.add(directory, StopSequence::release);
         try {
-            return new NodeLifecycle(new NodeAssembly(config, addresses, directory, hooks, rollback), startNs);
+            return new NodeLifecycle(
+                    new NodeAssembly(platform, config, addresses, directory, hooks, rollback), startNs);
         } catch (StartException | RuntimeException | Error e) {
             rollback.run();
             throw e;
@@ -61,7 +62,7 @@ public final class NodeLifecycle implements AutoCloseable {
     /** Refuses a data folder of another version. Must be called before anything is written to the folder. */
     public static void checkFolderVersion(Config config, TestHooks hooks) throws StartException {
         try {
-            NodeIdFile.checkVersion(Path.of(config.get(Config.DIR)), hooks.versions());
+            NodeIdFile.checkVersion(config.dir(), hooks.versions());
         } catch (IOException e) {
             throw new StartException(e);
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
@@ -35,6 +36,7 @@ final class PeriodicTasks {
     /** The same for freeing and compacting slabs. */
     private static final long RECLAIM_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final Config config;
     private final Housekeeping housekeeping;
@@ -57,6 +59,7 @@ final class PeriodicTasks {
             LiveConfig liveConfig,
             AtomicBoolean activeExpiry,
             @Nullable ClusterService cluster) {
+        this.runtime = node.runtime();
         this.node = node;
         this.config = config;
         this.housekeeping = housekeeping;
@@ -92,13 +95,13 @@ final class PeriodicTasks {
             housekeeping.every(TICK_MS, () -> cluster.replication()
                     .limitStreams(node.databases().memory()));
             DiskWatch diskWatch = cluster.diskWatch();
-            housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), System.nanoTime()));
+            housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), runtime.nanoTime()));
             DiskCapacity disk = cluster.diskCapacity();
             housekeeping.every(
                     DISK_CHECK_MS,
                     () -> disk.measure(aofFolder(), node.databases().memory()));
         }
-        Reclaimer reclaimer = new Reclaimer(node.databases().memory(), System::nanoTime);
+        Reclaimer reclaimer = new Reclaimer(node.databases().memory(), runtime::nanoTime);
         housekeeping.every(TICK_MS, () -> reclaimer.run(RECLAIM_NS));
         Expirer expirer = new Expirer(
                 node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
@@ -107,7 +110,7 @@ final class PeriodicTasks {
     }
 
     private @Nullable Path aofFolder() {
-        return config.get(Config.APPEND_ONLY) ? Path.of(config.get(Config.DIR)) : null;
+        return config.get(Config.APPEND_ONLY) ? config.dir() : null;
     }
 
     private long expiryPeriodMs() {
@@ -118,9 +121,9 @@ final class PeriodicTasks {
     private void expire(Expirer expirer) {
         if (activeExpiry.get() && !config.get(Config.IMPORT_MODE)) {
             long budgetNs = TimeUnit.MILLISECONDS.toNanos(expiryPeriodMs()) / 4;
-            long beganNs = System.nanoTime();
+            long beganNs = runtime.nanoTime();
             expirer.run(budgetNs);
-            nodeInfo.expired(System.nanoTime() - beganNs, budgetNs);
+            nodeInfo.expired(runtime.nanoTime() - beganNs, budgetNs);
         }
     }
 }

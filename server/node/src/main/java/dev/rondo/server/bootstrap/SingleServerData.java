@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.cluster.raft.RaftFolder;
@@ -29,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * Turns the snapshot or AOF of a single server into the first checkpoint of a replicated one. The old files stay. It
  * runs only when this node founds the group, so a node that is refused has not spread any of its function libraries.
  */
-record SingleServerData(Config config, SnapshotSource source, Supplier<Node> node, Supplier<ClusterState> state)
+record SingleServerData(
+        NodeRuntime runtime, Config config, SnapshotSource source, Supplier<Node> node, Supplier<ClusterState> state)
         implements RaftFolder.CheckpointSource {
     private static final Logger log = LoggerFactory.getLogger(SingleServerData.class);
 
@@ -49,7 +51,7 @@ record SingleServerData(Config config, SnapshotSource source, Supplier<Node> nod
     }
 
     private static Path folder(Config config) {
-        return Path.of(config.get(Config.DIR));
+        return config.dir();
     }
 
     private static boolean hasAof(Config config) {
@@ -63,6 +65,7 @@ record SingleServerData(Config config, SnapshotSource source, Supplier<Node> nod
     @Override
     public void write(int group, Path file) throws IOException {
         Databases keys = new Databases(
+                runtime,
                 config.get(Config.DATABASES),
                 Slot.Role.PRIMARY,
                 node.get().databases().types());

@@ -116,7 +116,7 @@ final class StartChecks {
      * start without the keys in the other log.
      */
     private static void checkFolder(Config config) throws StartException {
-        Path folder = Path.of(config.get(Config.DIR));
+        Path folder = config.dir();
         Path ofSlots = RaftFolder.in(folder, Form.SHARDED).path();
         if (config.form() == Form.REPLICATED) {
             if (Files.exists(ofSlots) || Files.exists(folder.resolve("slot-table"))) {

@@ -14,11 +14,11 @@ import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.AofReplayer;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.psync.Following;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class StartSequence {
     private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
+    private final Sockets sockets;
     private final Config config;
     private final BindAddresses addresses;
     private final Node node;
@@ -47,6 +48,7 @@ final class StartSequence {
     private final Health health;
 
     StartSequence(
+            Sockets sockets,
             Config config,
             BindAddresses addresses,
             Node node,
@@ -57,6 +59,7 @@ final class StartSequence {
             PeriodicTasks tasks,
             BackupSchedule backups,
             Health health) {
+        this.sockets = sockets;
         this.config = config;
         this.addresses = addresses;
         this.node = node;
@@ -84,8 +87,7 @@ final class StartSequence {
             join.state().open(node, users);
             if (config.get(Config.APPEND_ONLY)) { // the first report decides how far this node is filled
                 DiskCapacity disk = join.cluster().diskCapacity();
-                disk.measureNow(
-                        Path.of(config.get(Config.DIR)), node.databases().memory());
+                disk.measureNow(config.dir(), node.databases().memory());
             }
         }
         liveConfig.start();
@@ -101,7 +103,7 @@ final class StartSequence {
             } else {
                 bind(bound);
             }
-            bound.join();
+            node.runtime().join(bound);
             if (join == null) {
                 load();
             }
@@ -134,7 +136,7 @@ final class StartSequence {
                         ? "plain"
                         : (config.form() == Form.SHARDED ? "cluster node " : "replicated, node ")
                                 + join.cluster().self().id().hex(),
-                Listener.multiplexer());
+                sockets.multiplexer());
     }
 
     private void bind(CompletableFuture<Void> bound) {

@@ -1,6 +1,6 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Guard;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;

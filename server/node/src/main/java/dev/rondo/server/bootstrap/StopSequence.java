@@ -1,5 +1,9 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ThreadOptions;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
@@ -16,7 +20,6 @@ import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.persistence.Storage;
@@ -51,6 +54,7 @@ final class StopSequence {
 
     private static final String STEP_FAILED = "A part of the node did not end in order";
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final DataDirectory directory;
     private final ScriptLanes scripts;
@@ -95,6 +99,7 @@ final class StopSequence {
             Following following,
             HeapMeter heap,
             Watchdog watchdog) {
+        this.runtime = node.runtime();
         this.config = config;
         this.directory = directory;
         this.scripts = node.scripts();
@@ -111,9 +116,9 @@ final class StopSequence {
         this.backups = backups;
         this.following = following;
         this.heap = heap;
-        this.heapWatch = new HeapWatch(node.databases().memory(), this::stopOutOfHeap);
+        this.heapWatch = new HeapWatch(runtime, node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
-        this.departure = new Departure(raft, gracefulLeave, this::leaveTimeoutMs, this::close);
+        this.departure = new Departure(runtime, raft, gracefulLeave, this::leaveTimeoutMs, this::close);
         this.outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
         this.outOfHeapSteps = steps(0, ClusterService::crash).toArray(Runnable[]::new);
     }
@@ -175,9 +180,9 @@ final class StopSequence {
 
     private void endWithMemory(Runnable step) {
         try {
-            long beganAtNs = System.nanoTime();
+            long beganAtNs = runtime.nanoTime();
             while (!heapWatch.tryToRun(step)) {
-                if (System.nanoTime() - beganAtNs > MEMORY_TIMEOUT_NS) {
+                if (runtime.nanoTime() - beganAtNs > MEMORY_TIMEOUT_NS) {
                     stopped.countDown();
                 }
             }
@@ -188,7 +193,7 @@ final class StopSequence {
 
     /** Stops the node on a new thread, because the stop may wait for the thread of the caller. */
     void stop() {
-        new Thread(this::close, "stop").start();
+        runtime.spawn(ThreadOptions.keepingJvm("stop"), this::close);
     }
 
     /** Whether the stop, or the handover before a restart or leave, has begun. */
@@ -238,7 +243,7 @@ final class StopSequence {
 
     /** Waits until the node has stopped and returns the exit code of its process. */
     int awaitStop() throws InterruptedException {
-        stopped.await();
+        runtime.await(stopped::await, Waits.FOREVER);
         return exitCode;
     }
 
@@ -248,7 +253,8 @@ final class StopSequence {
         close();
         try {
             // A node that was refused stops on another thread. The caller may want to use its folder and ports.
-            if (stopReason != null && !stopped.await(REFUSED_STOP_TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (stopReason != null
+                    && !runtime.await(stopped::await, TimeUnit.SECONDS.toNanos(REFUSED_STOP_TIMEOUT_S))) {
                 log.warn("The node has not stopped yet");
             }
         } catch (InterruptedException e) {
@@ -280,7 +286,7 @@ final class StopSequence {
         }
         try {
             if (cluster != null) {
-                long beganAtNs = System.nanoTime();
+                long beganAtNs = runtime.nanoTime();
                 end(cluster::stopJoining);
                 end(scripts::hurry);
                 end(this::handOver);
@@ -295,7 +301,7 @@ final class StopSequence {
     /** A node of a replicated server uses what its handover has left of shutdown-timeout. */
     private long lastRepliesTimeoutMs(long beganAtNs) {
         long allowedMs = config.form() == Form.REPLICATED ? config.get(Config.SHUTDOWN_TIMEOUT) * MS_PER_S : 0;
-        long usedMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganAtNs);
+        long usedMs = TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime() - beganAtNs);
         return Math.max(LAST_REPLIES_TIMEOUT_MS, allowedMs - usedMs);
     }
 

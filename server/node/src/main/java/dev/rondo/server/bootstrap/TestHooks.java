@@ -10,10 +10,8 @@ import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.replication.protocol.EffectApplier;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -25,24 +23,20 @@ import java.util.function.UnaryOperator;
  * @param tables between the membership and this node's roles
  * @param commits between the configured commit mode and the dispatcher
  * @param tombstoneBudget the memory limit for tombstones
- * @param clock the wall clock of commands and expiry
- * @param redirectTime the nanoseconds by which a stopping node decides how long it redirects clients
+ * @param clock turns the wall clock into that of commands and expiry
  * @param types the data types besides strings
  * @param versions the cluster versions that the node supports. A test can make up the next release
  * @param observer gets each change of a single server
- * @param routes turns the address of another node's transport into the one to call, such as that of a proxy
  */
 public record TestHooks(
         UnaryOperator<EffectApplier> effects,
         UnaryOperator<ClusterListener> tables,
         UnaryOperator<CommitMode> commits,
         Supplier<TombstoneBudget> tombstoneBudget,
-        Clock clock,
-        LongSupplier redirectTime,
+        UnaryOperator<Clock> clock,
         List<TypeDefinition<?>> types,
         ProtocolVersions versions,
-        Observer observer,
-        UnaryOperator<InetSocketAddress> routes) {
+        Observer observer) {
     /** Follows the changes of a single server. */
     @FunctionalInterface
     public interface Observer {
@@ -55,70 +49,42 @@ public record TestHooks(
             UnaryOperator.identity(),
             UnaryOperator.identity(),
             TombstoneBudget::new,
-            Clock.system(),
-            System::nanoTime,
+            UnaryOperator.identity(),
             AllTypes.DEFINITIONS,
             ProtocolVersions.SUPPORTED,
-            (databases, commands) -> (effects, nowMs) -> {},
-            UnaryOperator.identity());
+            (databases, commands) -> (effects, nowMs) -> {});
 
     public TestHooks withEffects(UnaryOperator<EffectApplier> other) {
-        return new TestHooks(
-                other, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, observer, routes);
+        return new TestHooks(other, tables, commits, tombstoneBudget, clock, types, versions, observer);
     }
 
     public TestHooks withTables(UnaryOperator<ClusterListener> other) {
-        return new TestHooks(
-                effects, other, commits, tombstoneBudget, clock, redirectTime, types, versions, observer, routes);
+        return new TestHooks(effects, other, commits, tombstoneBudget, clock, types, versions, observer);
     }
 
     public TestHooks withCommits(UnaryOperator<CommitMode> other) {
-        return new TestHooks(
-                effects, tables, other, tombstoneBudget, clock, redirectTime, types, versions, observer, routes);
+        return new TestHooks(effects, tables, other, tombstoneBudget, clock, types, versions, observer);
     }
 
     public TestHooks withTombstoneBudget(Supplier<TombstoneBudget> other) {
-        return new TestHooks(effects, tables, commits, other, clock, redirectTime, types, versions, observer, routes);
+        return new TestHooks(effects, tables, commits, other, clock, types, versions, observer);
     }
 
     public TestHooks withClock(Clock other) {
-        return new TestHooks(
-                effects, tables, commits, tombstoneBudget, other, redirectTime, types, versions, observer, routes);
-    }
-
-    public TestHooks withRedirectTime(LongSupplier other) {
-        return new TestHooks(
-                effects, tables, commits, tombstoneBudget, clock, other, types, versions, observer, routes);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, real -> other, types, versions, observer);
     }
 
     public TestHooks withType(TypeDefinition<?> added) {
         List<TypeDefinition<?>> all = new ArrayList<>(types);
         all.add(added);
-        return new TestHooks(
-                effects,
-                tables,
-                commits,
-                tombstoneBudget,
-                clock,
-                redirectTime,
-                List.copyOf(all),
-                versions,
-                observer,
-                routes);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, List.copyOf(all), versions, observer);
     }
 
     public TestHooks withVersions(ProtocolVersions other) {
-        return new TestHooks(
-                effects, tables, commits, tombstoneBudget, clock, redirectTime, types, other, observer, routes);
-    }
-
-    public TestHooks withRoutes(UnaryOperator<InetSocketAddress> other) {
-        return new TestHooks(
-                effects, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, observer, other);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, types, other, observer);
     }
 
     public TestHooks withObserver(Observer other) {
-        return new TestHooks(
-                effects, tables, commits, tombstoneBudget, clock, redirectTime, types, versions, other, routes);
+        return new TestHooks(effects, tables, commits, tombstoneBudget, clock, types, versions, other);
     }
 }

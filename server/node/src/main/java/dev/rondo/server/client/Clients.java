@@ -1,5 +1,7 @@
 package dev.rondo.server.client;
 
+import dev.rondo.runtime.Copies;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.Clock;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ public final class Clients {
     public static final long MIN_GATEWAY_ID = 1L << 40;
 
     /** A random start keeps the ids of all gateways apart. A double, as in JavaScript, can still hold them. */
-    private final long gatewayIdOffset = ThreadLocalRandom.current().nextLong(MIN_GATEWAY_ID, 1L << 52);
+    private final long gatewayIdOffset;
 
     private final Map<Long, Client> byId = new ConcurrentHashMap<>();
     private final AtomicLong nextId = new AtomicLong(1);
@@ -33,7 +34,8 @@ public final class Clients {
     private final List<Consumer<Client>> whenOpened = new CopyOnWriteArrayList<>();
 
     /** New clients are the user "default" of {@code users}. */
-    public Clients(Clock clock, Users users) {
+    public Clients(NodeRuntime runtime, Clock clock, Users users) {
+        this.gatewayIdOffset = runtime.random().nextLong(MIN_GATEWAY_ID, 1L << 52);
         this.clock = clock;
         this.users = users;
         this.memory = new ClientMemory(clock);
@@ -79,7 +81,7 @@ public final class Clients {
      * shared connections of gateways stay, because other users need them.
      */
     public void disconnect(Collection<Account> accounts, @Nullable Client caller) {
-        Set<Account> gone = Set.copyOf(accounts);
+        Set<Account> gone = Copies.setOf(accounts);
         for (Client client : byId.values()) {
             if (client != caller && !client.isShared() && gone.contains(client.account())) {
                 kill(client);

@@ -1,13 +1,13 @@
 package dev.rondo.server.client;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.TaskQueue;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,19 +29,14 @@ public final class SlowReplyExecutor implements AutoCloseable {
 
     private static final Logger log = LoggerFactory.getLogger(SlowReplyExecutor.class);
 
-    private final ThreadPoolExecutor thread = new ThreadPoolExecutor(
-            1,
-            1,
-            0,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_WAITING),
-            SlowReplyExecutor::newThread,
-            new ThreadPoolExecutor.CallerRunsPolicy());
+    private final NodeRuntime runtime;
+    private final ExecutorService thread;
+    private final TaskQueue waiting;
 
-    private static Thread newThread(Runnable task) {
-        Thread made = new Thread(task, "reports");
-        made.setDaemon(true);
-        return made;
+    public SlowReplyExecutor(NodeRuntime runtime) {
+        this.runtime = runtime;
+        this.thread = runtime.newExecutor("reports", 1);
+        this.waiting = new TaskQueue(thread, MAX_WAITING);
     }
 
     /**
@@ -56,7 +51,9 @@ public final class SlowReplyExecutor implements AutoCloseable {
             return;
         }
         Job job = new Job(call.deferReply(), call.reply().isResp3(), report);
-        thread.execute(job);
+        if (!waiting.offer(job)) {
+            job.run();
+        }
         Client.of(call).connection().suspend(job::cancel);
     }
 
@@ -88,14 +85,14 @@ public final class SlowReplyExecutor implements AutoCloseable {
 
         void cancel() {
             isCancelled = true;
-            thread.remove(this);
+            waiting.remove(this);
         }
 
         @Override
         public void run() {
-            long startNs = System.nanoTime();
+            long startNs = runtime.nanoTime();
             Consumer<ReplyWriter> answer = Faults.replyOf(late.arguments(), this::write);
-            long tookNs = System.nanoTime() - startNs;
+            long tookNs = runtime.nanoTime() - startNs;
             try {
                 Client.of(late.caller()).connection().execute(() -> deliver(answer, tookNs));
             } catch (RejectedExecutionException e) {

@@ -9,11 +9,14 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.Cluster;
 import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.group.GroupChannel;
 import dev.rondo.membership.group.LinkCut;
 import dev.rondo.membership.group.LinkStats;
 import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.routing.ClientRouting;
 import dev.rondo.server.cluster.routing.ClusterOwnership;
 import dev.rondo.server.cluster.routing.FormerSlots;
@@ -32,11 +35,11 @@ import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.dispatch.ServingLease;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
@@ -93,12 +96,14 @@ public final class ClusterService implements AutoCloseable {
      */
     private static final long LEASE_PER_HEARTBEAT_TIMEOUT_NS = 500_000;
 
+    private final NodeRuntime runtime;
+    private final GroupChannel.Factory groups;
     private final Member self;
     private final ClusterUpgrade upgrade;
     private final Replication replication;
     private final SlotTableApplier roles;
     private final SlotInventoryCollector heldSlots;
-    private final DiskCapacity diskCapacity = new DiskCapacity();
+    private final DiskCapacity diskCapacity;
     private final MemoryReporter memoryReporter;
     private final CompletableFuture<Cluster> cluster = new CompletableFuture<>();
     private final Transport transport;
@@ -108,7 +113,7 @@ public final class ClusterService implements AutoCloseable {
     private final Watchdog watchdog;
     private final StuckNodePolicy withdrawal = new StuckNodePolicy();
     private final DiskWatch diskWatch = new DiskWatch(state -> bus().setState(state));
-    private final ClusterTasks tasks = new ClusterTasks();
+    private final ClusterTasks tasks;
     private volatile SlotTable table = SlotTable.NONE;
     private SlotTable reported = SlotTable.NONE; // by reportPeers; confined to the thread of the tasks
     private volatile List<Member> reachable;
@@ -140,6 +145,8 @@ public final class ClusterService implements AutoCloseable {
      * @param slotLeft called, under the slot's lock, when this node no longer serves the slot
      */
     public ClusterService(
+            Sockets sockets,
+            GroupChannel.Factory groups,
             Member self,
             ClusterUpgrade.Store versionStore,
             Keyspace keyspace,
@@ -152,16 +159,20 @@ public final class ClusterService implements AutoCloseable {
             Watchdog watchdog,
             Consumer<String> refusal,
             Consumer<Slot> slotLeft) {
+        this.runtime = sockets.runtime();
+        this.groups = groups;
+        this.tasks = new ClusterTasks(runtime);
+        this.diskCapacity = new DiskCapacity(runtime);
         this.watchdog = watchdog;
         this.self = self;
-        this.upgrade = new ClusterUpgrade(versionStore, task -> tasks.after(0, task));
-        this.transport = new Transport(Identity.of(self), this::transportAddress);
+        this.upgrade = new ClusterUpgrade(runtime, versionStore, task -> tasks.after(0, task));
+        this.transport = new Transport(sockets, Identity.of(self), this::transportAddress);
         this.directMessages = new DirectMessages(transport, this::authority, this::claims);
         this.keyspace = keyspace;
         this.tombstoneBudget = tombstoneBudget;
         this.awayMembers = new AwayMembers(tombstoneBudget);
         keyspace.keepTombstones(tombstoneBudget);
-        this.acceptance = new JoinOutcome(refusal);
+        this.acceptance = new JoinOutcome(runtime, refusal);
         this.reachable = List.of(self);
         this.replication = new Replication(
                 settings,
@@ -175,7 +186,7 @@ public final class ClusterService implements AutoCloseable {
                 applier,
                 new SlotEvents(),
                 messages);
-        this.roles = new SlotTableApplier(self.id(), replication, this::table, System::nanoTime, slotLeft);
+        this.roles = new SlotTableApplier(self.id(), replication, this::table, runtime::nanoTime, slotLeft);
         this.heldSlots = new SlotInventoryCollector(replication);
         this.memoryReporter = new MemoryReporter(keyspace, replication.refusedSyncs(), diskCapacity::bytes);
         this.clientRouting = new ClientRouting(
@@ -183,14 +194,15 @@ public final class ClusterService implements AutoCloseable {
                 this::table,
                 replication.states(),
                 (node, atNs) -> authority().wasHeardAfter(node, atNs),
-                System::nanoTime);
+                runtime::nanoTime);
         this.authority = new PlannerAuthority(
-                self.id(), replication, roles, awayMembers, clientRouting, this::table, this::publishAndKeep);
-        this.formerSlots = new FormerSlots(keyspace, System::nanoTime, () -> formerSlotsTimeoutNs.getAsLong());
+                runtime, self.id(), replication, roles, awayMembers, clientRouting, this::table, this::publishAndKeep);
+        this.formerSlots = new FormerSlots(keyspace, runtime::nanoTime, () -> formerSlotsTimeoutNs.getAsLong());
         keyspace.beforeSlotLeaves(formerSlots::leaves);
         this.claims = new SlotClaims(
-                self, formerSlots, this::claimedSlots, this::reachable, directMessages::toClaims, System::nanoTime);
+                self, formerSlots, this::claimedSlots, this::reachable, directMessages::toClaims, runtime::nanoTime);
         this.ownership = new ClusterOwnership(
+                runtime,
                 self,
                 this::table,
                 replication.states(),
@@ -200,7 +212,7 @@ public final class ClusterService implements AutoCloseable {
                 this::isLeaving,
                 this::authority,
                 lease);
-        this.allowances = new WriteAllowances(self, keyspace, directMessages::toAllowances, System::nanoTime);
+        this.allowances = new WriteAllowances(self, keyspace, directMessages::toAllowances, runtime::nanoTime);
         directMessages.whenToldByAllowances(allowances::received);
     }
 
@@ -219,11 +231,14 @@ public final class ClusterService implements AutoCloseable {
         transport.listen(
                 new InetSocketAddress(config.bindHost(), config.busPort() + BusConfig.TRANSPORT_PORT_OFFSET),
                 config.security());
-        cluster.complete(Cluster.start(config, self, known, seam.apply(new MembershipEvents())));
-        Cluster bus = cluster.join();
+        Cluster bus = Cluster.start(runtime, groups, config, self, known, seam.apply(new MembershipEvents()));
+        cluster.complete(bus);
         if (authority.needsLease()) {
             leaseRenewal.complete(new LeaseRenewal(
-                    lease, config.heartbeatTimeoutMs() * LEASE_PER_HEARTBEAT_TIMEOUT_NS, bus::doubtMembership));
+                    runtime,
+                    lease,
+                    config.heartbeatTimeoutMs() * LEASE_PER_HEARTBEAT_TIMEOUT_NS,
+                    bus::doubtMembership));
         }
         acceptance.await(bus);
         keepFirstTable.run();
@@ -269,7 +284,7 @@ public final class ClusterService implements AutoCloseable {
     public void exchangeClaims() throws InterruptedException {
         claims.tick();
         for (int i = 0; i < CLAIM_ATTEMPTS && !claims.isAnswered(); i++) {
-            TimeUnit.MILLISECONDS.sleep(CLAIM_ATTEMPT_MS);
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(CLAIM_ATTEMPT_MS));
             claims.tick();
         }
         tasks.repeat(claims::tick, RETRY_MS);
@@ -425,8 +440,8 @@ public final class ClusterService implements AutoCloseable {
 
     /** Forgets old deletions, unless this node may have been away without knowing it. */
     private void forgetDeletions() {
-        long nowMs = System.currentTimeMillis();
-        if (!lease.isOver(System.nanoTime(), nowMs)) {
+        long nowMs = runtime.wallMs();
+        if (!lease.isOver(runtime.nanoTime(), nowMs)) {
             awayMembers.forgetDeletions(keyspace, nowMs);
         }
     }
@@ -463,6 +478,10 @@ public final class ClusterService implements AutoCloseable {
     /** The newest slot table. */
     public SlotTable table() {
         return table;
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
     }
 
     public Member self() {
@@ -534,7 +553,7 @@ public final class ClusterService implements AutoCloseable {
 
     /** The bus, once {@link #join} has started it. */
     public Cluster bus() {
-        return cluster.join();
+        return runtime.join(cluster);
     }
 
     // ---- who serves the slots ----
@@ -670,7 +689,7 @@ public final class ClusterService implements AutoCloseable {
         tasks.close();
         leaseRenewal.thenAccept(LeaseRenewal::close);
         if (cluster.isDone()) {
-            leave.accept(cluster.join());
+            leave.accept(bus());
         }
         transport.close();
         replication.close();
@@ -751,7 +770,7 @@ public final class ClusterService implements AutoCloseable {
 
         @Override
         public void standingClear(long trueAtNs) {
-            awayMembers.selfReturned(System.currentTimeMillis());
+            awayMembers.selfReturned(runtime.wallMs());
             leaseRenewal.thenAccept(beating -> beating.restore(trueAtNs));
         }
     }
@@ -786,12 +805,12 @@ public final class ClusterService implements AutoCloseable {
 
         @Override
         public Map<Identity, Long> missedForMs() {
-            return awayMembers.missedForMs(System.currentTimeMillis());
+            return awayMembers.missedForMs(runtime.wallMs());
         }
 
         @Override
         public void missed(Identity node, long forMs) {
-            awayMembers.toldOf(node, forMs, System.currentTimeMillis());
+            awayMembers.toldOf(node, forMs, runtime.wallMs());
         }
     }
 

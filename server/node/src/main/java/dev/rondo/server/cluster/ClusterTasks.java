@@ -1,13 +1,14 @@
 package dev.rondo.server.cluster;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.metrics.Watchdog;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,19 +22,14 @@ public final class ClusterTasks implements AutoCloseable {
     private static final String THREAD = "cluster-retry";
     private static final long LAST_TASK_MS = 2000;
 
-    private final ScheduledThreadPoolExecutor executor =
-            new ScheduledThreadPoolExecutor(1, ClusterTasks::newThread, new ThreadPoolExecutor.DiscardPolicy());
+    private final NodeRuntime runtime;
+    private final ScheduledExecutorService executor;
     private final Map<Long, List<Runnable>> byPeriodMs = new HashMap<>(); // guarded by this
     private volatile boolean isClosed;
 
-    ClusterTasks() {
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, THREAD);
-        thread.setDaemon(true);
-        return thread;
+    ClusterTasks(NodeRuntime runtime) {
+        this.runtime = runtime;
+        this.executor = runtime.newScheduler(THREAD);
     }
 
     /** Runs a task regularly, for the first time within one period. Tasks with the same period share a wake-up. */
@@ -43,13 +39,22 @@ public final class ClusterTasks implements AutoCloseable {
 
     private List<Runnable> newGroup(long periodMs) {
         List<Runnable> group = new CopyOnWriteArrayList<>();
-        executor.scheduleWithFixedDelay(() -> group.forEach(this::run), periodMs, periodMs, TimeUnit.MILLISECONDS);
+        unlessClosed(() -> executor.scheduleWithFixedDelay(
+                () -> group.forEach(this::run), periodMs, periodMs, TimeUnit.MILLISECONDS));
         return group;
     }
 
     /** Runs a task once. */
     public void after(long delayMs, Runnable task) {
-        executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
+        unlessClosed(() -> executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS));
+    }
+
+    private static void unlessClosed(Runnable scheduling) {
+        try {
+            scheduling.run();
+        } catch (RejectedExecutionException e) {
+            log.trace("The node stops", e);
+        }
     }
 
     private void run(Runnable task) {
@@ -71,7 +76,7 @@ public final class ClusterTasks implements AutoCloseable {
         isClosed = true;
         executor.shutdown();
         try {
-            if (!executor.awaitTermination(LAST_TASK_MS, TimeUnit.MILLISECONDS)) {
+            if (!runtime.await(executor::awaitTermination, TimeUnit.MILLISECONDS.toNanos(LAST_TASK_MS))) {
                 log.warn("A task of the cluster does not end, and is interrupted");
             }
         } catch (InterruptedException e) {

@@ -7,6 +7,7 @@ import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.RateLimitedWarning;
 import dev.rondo.membership.security.ProtocolVersions;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -36,14 +37,15 @@ public final class ClusterUpgrade {
 
     private final Store store;
     private final Executor background;
-    private final RateLimitedWarning failures =
-            new RateLimitedWarning(log, "failed attempts to keep the cluster version in the data folder");
+    private final RateLimitedWarning failures;
     private volatile @Nullable ClusterVersion kept;
     private volatile ClusterVersion wanted;
     private boolean hasJoined; // confined to the membership thread
 
     /** @param background one thread that may wait for the disk */
-    ClusterUpgrade(Store store, Executor background) {
+    ClusterUpgrade(NodeRuntime runtime, Store store, Executor background) {
+        this.failures =
+                new RateLimitedWarning(runtime, log, "failed attempts to keep the cluster version in the data folder");
         this.background = background;
         this.store = store;
         this.kept = store.versionAtStart();

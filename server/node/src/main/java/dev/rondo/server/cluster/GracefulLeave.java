@@ -3,10 +3,10 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Keyspace;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GracefulLeave {
     private static final Logger log = LoggerFactory.getLogger(GracefulLeave.class);
-    private static final long POLL_MS = 20;
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(2);
     /** If no client was redirected for this time, all clients know the new primaries. */
     private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -39,21 +39,16 @@ public final class GracefulLeave {
     /** If the planner moves nothing for this time, it has no place for the rest. A silent node is excluded sooner. */
     private static final long STANDSTILL_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Keyspace keyspace;
-    private final LongSupplier redirectTime;
     private final CountDownLatch hurried = new CountDownLatch(1);
     private volatile MemberState announced = MemberState.UP;
 
-    /**
-     * Prepares the departure.
-     *
-     * @param redirectTime the clock of {@link #redirectClients}, on the scale of {@link System#nanoTime}
-     */
-    public GracefulLeave(ClusterService cluster, Keyspace keyspace, LongSupplier redirectTime) {
+    public GracefulLeave(ClusterService cluster, Keyspace keyspace) {
+        this.runtime = cluster.runtime();
         this.cluster = cluster;
         this.keyspace = keyspace;
-        this.redirectTime = redirectTime;
     }
 
     /** Whether the node is leaving. */
@@ -131,7 +126,7 @@ public final class GracefulLeave {
 
     /** Returns how long it has waited, in milliseconds. */
     private long awaitHandover(long timeoutMs) {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         String obstacle;
         try {
             obstacle = await(startNs, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
@@ -139,7 +134,7 @@ public final class GracefulLeave {
             Thread.currentThread().interrupt();
             obstacle = "it was interrupted";
         }
-        long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        long tookMs = TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime() - startNs);
         if (obstacle == null) {
             log.info("Everything is handed over after {} ms", tookMs);
         } else {
@@ -153,7 +148,7 @@ public final class GracefulLeave {
         long reportedNs = startNs;
         long movedNs = startNs;
         while (!isHeard() || !isFree()) {
-            long nowNs = System.nanoTime();
+            long nowNs = runtime.nanoTime();
             if (!hasSuccessors()) {
                 return "no other node stays";
             }
@@ -169,7 +164,7 @@ public final class GracefulLeave {
                 reportedNs = nowNs;
                 log.info("Handing over: {}", remainder());
             }
-            if (hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
+            if (runtime.await(hurried::await, POLL_NS)) {
                 return "it was told to leave now";
             }
         }
@@ -205,13 +200,13 @@ public final class GracefulLeave {
         }
         long shortestNs = hasClients ? QUIET_NS : 0;
         long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
-        long startNs = redirectTime.getAsLong();
+        long startNs = runtime.nanoTime();
         long nowNs = startNs;
         try {
             while (nowNs - startNs < longestNs
                     && (nowNs - startNs < shortestNs || nowNs - cluster.redirectedAtNs() < QUIET_NS)
-                    && !hurried.await(POLL_MS, TimeUnit.MILLISECONDS)) {
-                nowNs = redirectTime.getAsLong();
+                    && !runtime.await(hurried::await, POLL_NS)) {
+                nowNs = runtime.nanoTime();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.group.Cluster;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -19,13 +20,15 @@ final class JoinOutcome {
     /** How often a node logs that it still waits for the answer. */
     private static final long REMINDER_S = 10;
 
+    private final NodeRuntime runtime;
     private final CountDownLatch answered = new CountDownLatch(1);
     private final Consumer<String> whenExpelled;
     private volatile @Nullable String refusal;
     private volatile Runnable preparation = () -> {};
 
     /** @param whenExpelled called if the cluster refuses this node after it has accepted it */
-    JoinOutcome(Consumer<String> whenExpelled) {
+    JoinOutcome(NodeRuntime runtime, Consumer<String> whenExpelled) {
+        this.runtime = runtime;
         this.whenExpelled = whenExpelled;
     }
 
@@ -41,7 +44,7 @@ final class JoinOutcome {
      *     {@link #stopWaiting}
      */
     void await(Cluster bus) throws IOException, InterruptedException {
-        while (!answered.await(REMINDER_S, TimeUnit.SECONDS)) {
+        while (!runtime.await(answered::await, TimeUnit.SECONDS.toNanos(REMINDER_S))) {
             log.warn("This node does not serve yet: it waits for a slot table from node {}", bus.coordinator());
         }
         if (refusal != null) {

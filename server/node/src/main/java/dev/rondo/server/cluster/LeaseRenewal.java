@@ -1,10 +1,9 @@
 package dev.rondo.server.cluster;
 
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.dispatch.ServingLease;
-import dev.rondo.server.jvm.Guard;
-import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Renews the lease that allows this node to serve its slots, on a thread that does nothing else, ten times per lease.
@@ -12,13 +11,14 @@ import org.slf4j.LoggerFactory;
  * still a member.
  */
 final class LeaseRenewal implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(LeaseRenewal.class);
+
     private static final int BEATS_PER_LEASE = 10;
 
+    private final NodeRuntime runtime;
     private final ServingLease lease;
     private final long lengthNs;
     private final Runnable stoodStill;
-    private final Thread thread;
+    private final Worker worker;
     private volatile boolean closed;
 
     /**
@@ -28,27 +28,22 @@ final class LeaseRenewal implements AutoCloseable {
      *     death
      * @param stoodStill called at every attempt to renew the lease, until it is restored
      */
-    LeaseRenewal(ServingLease lease, long lengthNs, Runnable stoodStill) {
+    LeaseRenewal(NodeRuntime runtime, ServingLease lease, long lengthNs, Runnable stoodStill) {
+        this.runtime = runtime;
         this.lease = lease;
         this.lengthNs = lengthNs;
         this.stoodStill = stoodStill;
-        this.thread = new Thread(this::beat, "lease-renewal");
-        thread.setDaemon(true);
-        thread.start();
+        this.worker = runtime.start("lease-renewal", this::step);
     }
 
-    private void renew() {
-        if (!lease.renew(lengthNs, System.nanoTime(), System.currentTimeMillis())) {
+    private long step() {
+        if (closed) {
+            return Agent.END;
+        }
+        if (!lease.renew(lengthNs, runtime.nanoTime(), runtime.wallMs())) {
             stoodStill.run();
         }
-    }
-
-    private void beat() {
-        Runnable renewal = this::renew;
-        while (!closed) {
-            Guard.run(log, "The lease could not be renewed", renewal); // if this thread ended, the node could not serve
-            LockSupport.parkNanos(lengthNs / BEATS_PER_LEASE);
-        }
+        return lengthNs / BEATS_PER_LEASE;
     }
 
     /** Ends the lease, because other nodes say that they went on without this node. */
@@ -58,12 +53,12 @@ final class LeaseRenewal implements AutoCloseable {
 
     /** Restores the lease. It counts from {@code trueAtNs}, when this node's role was last confirmed. */
     void restore(long trueAtNs) {
-        lease.restore(lengthNs, trueAtNs, System.nanoTime(), System.currentTimeMillis());
+        lease.restore(lengthNs, trueAtNs, runtime.nanoTime(), runtime.wallMs());
     }
 
     @Override
     public void close() {
         closed = true;
-        LockSupport.unpark(thread);
+        worker.wake();
     }
 }

@@ -24,6 +24,8 @@ import dev.rondo.server.encoding.FilterDefaults;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.keyspace.StoredKey;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -408,6 +410,12 @@ public final class Config {
     public static final Directive<String> LOST_SLOTS = add(inTable("lost-slots", "wait", choice("wait", "reset")));
     /** Milliseconds without progress of a thread until this node counts as stuck; at least 3000 apply. */
     public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
+    /**
+     * Milliseconds without a word from a Raft leader before an election begins, at the least. The most is twice as
+     * long. If the leader's process has ended, it takes a third of this time.
+     */
+    public static final Directive<Integer> ELECTION_TIMEOUT_MS =
+            add(atStart("election-timeout", 1000, integer(300, 60_000)));
     /** The rack or zone. A slot's owners are in different zones if possible. */
     public static final Directive<String> ZONE =
             add(ofNode("zone", "", string()).alias("availability-zone"));
@@ -597,6 +605,7 @@ public final class Config {
         ALL.forEach(directive -> directive.names().forEach(name -> BY_NAME.put(name, directive)));
     }
 
+    private final FileSystem files;
     private final Map<Directive<?>, Object> values = new ConcurrentHashMap<>();
     private final Map<Directive<?>, Check<?>> checks = new ConcurrentHashMap<>();
     private final List<Combination> combinations = new CopyOnWriteArrayList<>();
@@ -612,7 +621,18 @@ public final class Config {
 
     /** Creates a configuration with all defaults. */
     public Config() {
+        this(FileSystems.getDefault());
+    }
+
+    /** Has all defaults. The files that the directives name are in this file system. */
+    public Config(FileSystem files) {
+        this.files = files;
         ALL.forEach(directive -> values.put(directive, directive.defaultValue()));
+    }
+
+    /** The data folder. All files of the node are reached from this path. */
+    public Path dir() {
+        return files.getPath(get(DIR));
     }
 
     private static <T> Directive<T> add(Directive<T> directive) {

@@ -190,4 +190,10 @@ public final class Directive<T> {
             return parser.takesSeveralWords();
         }
     }
+
+    /** Does not depend on an address, so that maps of directives behave alike in every run. */
+    @Override
+    public int hashCode() {
+        return name().hashCode();
+    }
 }

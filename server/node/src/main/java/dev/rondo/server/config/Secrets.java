@@ -104,7 +104,7 @@ public final class Secrets {
     }
 
     private String read(Directive<String> directive, String file) throws ConfigException {
-        Path path = Path.of(config.get(Config.DIR)).resolve(file);
+        Path path = config.dir().resolve(file);
         String text;
         try {
             text = new String(SecretFile.read(path), StandardCharsets.UTF_8);

@@ -1,17 +1,16 @@
 package dev.rondo.server.console;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.metrics.Metrics;
-import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.Sockets;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -38,18 +37,17 @@ public final class Console implements AutoCloseable {
     private static final int MAX_LINE_BYTES = 1024;
     private static final int MAX_HEADER_BYTES = 8 * 1024;
 
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("console", true), Listener.newIo());
+    private final EventLoopGroup loop;
+    private final Sockets sockets;
     private final Nodes nodes;
     private final Logins logins;
     private final LongAdder refused = new LongAdder();
-    private final RateLimitedWarning failures = new RateLimitedWarning(
-            LoggerFactory.getLogger(Console.class), "Requests that the console could not answer");
+    private final RateLimitedWarning failures;
     private final CommandFilter refusals;
     private final PageFiles files = new PageFiles();
 
     // These belong to the event loop.
-    private final Sessions sessions = new Sessions(System::nanoTime);
+    private final Sessions sessions;
     private final Deque<Channel> connections = new ArrayDeque<>(); // oldest first, without those of feeds
     private int eventStreams;
 
@@ -59,7 +57,13 @@ public final class Console implements AutoCloseable {
      * @param users the users of this node
      * @param commands the commands of this node
      */
-    public Console(Nodes nodes, Users users, CommandTable commands) {
+    public Console(Sockets sockets, Nodes nodes, Users users, CommandTable commands) {
+        NodeRuntime runtime = sockets.runtime();
+        this.sockets = sockets;
+        this.loop = sockets.newLoops("console", 1);
+        this.failures = new RateLimitedWarning(
+                runtime, LoggerFactory.getLogger(Console.class), "Requests that the console could not answer");
+        this.sessions = new Sessions(runtime::nanoTime);
         this.nodes = nodes;
         this.logins = new Logins(users, nodes);
         this.refusals = new CommandFilter(commands);
@@ -68,8 +72,8 @@ public final class Console implements AutoCloseable {
 
     /** Accepts connections on loopback. */
     public void open(int port) throws IOException {
-        Listener.bind(
-                Listener.bootstrap(loop).childHandler(new ChannelInitializer<>() {
+        sockets.listen(
+                sockets.newServer(loop).childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         accept(channel);
@@ -153,6 +157,6 @@ public final class Console implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        sockets.stop(loop, TimeUnit.SECONDS.toNanos(2));
     }
 }

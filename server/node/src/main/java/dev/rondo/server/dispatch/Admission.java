@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
@@ -49,6 +50,7 @@ final class Admission {
         SUSPENDED
     }
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final Databases databases;
     private final Ownership ownership;
@@ -63,6 +65,7 @@ final class Admission {
     private long admittedAtNs;
 
     Admission(Node node, Execution execution) {
+        this.runtime = node.runtime();
         this.node = node;
         this.databases = node.databases();
         this.ownership = node.ownership();
@@ -72,7 +75,7 @@ final class Admission {
         this.execution = execution;
         this.evictor = node.newEvictor();
         this.memory = node.databases().memory();
-        this.allowance = new AllowanceGate(memory, evictor);
+        this.allowance = new AllowanceGate(runtime, memory, evictor);
     }
 
     /**
@@ -280,13 +283,13 @@ final class Admission {
         if (home == null) {
             return admitGrowth(client, spec, use.grows(), reply);
         }
-        admittedAtNs = System.nanoTime();
+        admittedAtNs = runtime.nanoTime();
         return admitOwned(client, spec, use, home, arguments, reply);
     }
 
     /** Checks whether a request without a slot may run now. It needs the lease if it writes or covers slots. */
     Verdict admitUnslotted(Client client, boolean needsLease, byte[][] arguments) {
-        admittedAtNs = System.nanoTime();
+        admittedAtNs = runtime.nanoTime();
         return needsLease && isInDoubt(client, arguments) ? Verdict.SUSPENDED : Verdict.RUNS;
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -29,10 +30,12 @@ final class AllowanceGate {
     /** It evicts at most the size of its own keys, divided by this number, for one value. */
     private static final int MAX_EVICTED_DIVISOR = 2;
 
+    private final NodeRuntime runtime;
     private final MemoryUse memory;
     private final Evictor evictor;
 
-    AllowanceGate(MemoryUse memory, Evictor evictor) {
+    AllowanceGate(NodeRuntime runtime, MemoryUse memory, Evictor evictor) {
+        this.runtime = runtime;
         this.memory = memory;
         this.evictor = evictor;
     }
@@ -67,7 +70,7 @@ final class AllowanceGate {
         boolean fitsShare = missingBytes == 0;
         long evictableBytes = memory.servedBytes() / MAX_EVICTED_DIVISOR;
         boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * missingBytes <= evictableBytes;
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         if (client.lacksAllowanceSinceNs() == 0) {
             if (!mayEvict && (!fitsShare || memory.isFull())) {
                 return false;

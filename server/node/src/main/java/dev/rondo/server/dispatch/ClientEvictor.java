@@ -1,6 +1,7 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.encoding.ChunkPool;
@@ -58,8 +59,7 @@ public final class ClientEvictor {
         }
     }
 
-    private final RateLimitedWarning evictions =
-            new RateLimitedWarning(log, "Clients closed because the buffers of all clients take too much memory");
+    private final RateLimitedWarning evictions;
     private final Node node;
     private final Config config;
     private final long heapBytes;
@@ -70,6 +70,9 @@ public final class ClientEvictor {
     }
 
     ClientEvictor(Node node, Config config, long heapBytes) {
+        NodeRuntime runtime = node.runtime();
+        this.evictions = new RateLimitedWarning(
+                runtime, log, "Clients closed because the buffers of all clients take too much memory");
         this.node = node;
         this.config = config;
         this.heapBytes = heapBytes;

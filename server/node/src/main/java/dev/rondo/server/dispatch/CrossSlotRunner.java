@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Transaction;
 import dev.rondo.server.command.Call;
@@ -51,6 +52,7 @@ final class CrossSlotRunner {
                 Consumer<ReplyWriter> answer);
     }
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final Call call;
     private final Execution execution;
@@ -66,6 +68,7 @@ final class CrossSlotRunner {
             Admission admission,
             TransactionRunner runner,
             LateReply lateReply) {
+        this.runtime = node.runtime();
         this.node = node;
         this.call = call;
         this.execution = execution;
@@ -399,7 +402,7 @@ final class CrossSlotRunner {
             return;
         }
         call.locked(locks.only(), locks.count() == 0 ? copies.slots().get(0) : locks.first());
-        execution.run(spec, arguments, System.nanoTime());
+        execution.run(spec, arguments, runtime.nanoTime());
     }
 
     /** Whether all keys that a command would use in the selected database are among the copied ones. */

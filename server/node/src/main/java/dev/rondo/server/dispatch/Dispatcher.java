@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.ClientCache;
@@ -37,7 +38,6 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.SplittableRandom;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +62,7 @@ import org.slf4j.LoggerFactory;
 public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final boolean isAtReplicaPort;
     private final CommandTable commands;
@@ -91,6 +92,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
      * @param isAtReplicaPort whether the clients are those of the port at which this node is a replica
      */
     public Dispatcher(Node node, boolean isAtReplicaPort) {
+        this.runtime = node.runtime();
         this.node = node;
         this.isAtReplicaPort = isAtReplicaPort;
         this.commands = node.commands();
@@ -98,9 +100,9 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         this.ownership = node.ownership();
         this.access = node.access();
         this.stats = node.commandStats().newShard();
-        this.held = HeldReplies.of(node.commitMode(), System::nanoTime, this::countError);
+        this.held = HeldReplies.of(node.commitMode(), runtime::nanoTime, this::countError);
         CommitPath path = held == null ? node.commitMode().path() : held.ledger();
-        this.call = new Call(databases, path, stats, new SplittableRandom(), node.events(), ownership.isCluster());
+        this.call = new Call(databases, path, stats, runtime.newRandom(), node.events(), ownership.isCluster());
         call.access(access);
         this.execution = new Execution(node, call);
         this.admission = new Admission(node, execution);
@@ -562,7 +564,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
         slot.lock();
         try {
-            long beginNs = System.nanoTime();
+            long beginNs = runtime.nanoTime();
             if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
                 call.locked(slot, slot);
                 execution.runAndCommit(spec, arguments, beginNs);
@@ -607,7 +609,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private void runWithoutKeys(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         if (spec.isWholeKeyspace() && client.keyspacePass() == null) {
             formerSlots.noteRequest(client, spec);
-            client.keyspacePass(new KeyspacePass());
+            client.keyspacePass(new KeyspacePass(runtime.nanoTime()));
         }
         boolean needsLease = spec.is(Flag.WRITE) || spec.isWholeKeyspace() && client.headers() != null;
         List<Slot> flushed = spec.wholeSlotsWritten(call.keyspace(), arguments);

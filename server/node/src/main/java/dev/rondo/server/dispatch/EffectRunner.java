@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
@@ -16,7 +17,6 @@ import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,8 +44,9 @@ public final class EffectRunner {
     private final ReplyWriter reply = new ReplyWriter(1024);
 
     public EffectRunner(Databases databases, CommandStats.Shard stats) {
-        this.call = new Call(
-                databases, NO_COMMIT, stats, new SplittableRandom(), new KeyspaceEvents(new Broker(Relay.NONE)));
+        NodeRuntime runtime = databases.runtime();
+        this.call =
+                new Call(databases, NO_COMMIT, stats, runtime.newRandom(), new KeyspaceEvents(new Broker(Relay.NONE)));
     }
 
     /**

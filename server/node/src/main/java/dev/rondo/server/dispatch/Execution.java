@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.ClientCache;
 import dev.rondo.server.command.Arguments;
@@ -15,7 +17,6 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RetryCommandException;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.resp.RequestDecoder;
@@ -31,6 +32,7 @@ import org.slf4j.LoggerFactory;
 final class Execution {
     private static final Logger log = LoggerFactory.getLogger(Execution.class);
 
+    private final NodeRuntime runtime;
     private final Databases databases;
     private final Call call;
     private final CommandStats.Shard stats;
@@ -40,6 +42,7 @@ final class Execution {
     private long nowMs; // time of the batch: all commands of one read have the same time
 
     Execution(Node node, Call call) {
+        this.runtime = node.runtime();
         this.databases = node.databases();
         this.call = call;
         this.quarantine = new Quarantine(databases);
@@ -99,7 +102,7 @@ final class Execution {
 
     /** As {@link #run(CommandSpec, byte[][], long)}, for a command of a script. */
     void runInScript(CommandSpec spec, byte[][] arguments) {
-        run(spec, spec.body(), arguments, System.nanoTime(), true);
+        run(spec, spec.body(), arguments, runtime.nanoTime(), true);
     }
 
     private void run(CommandSpec spec, CommandSpec.Body body, byte[][] arguments, long startNs, boolean inScript) {
@@ -142,7 +145,7 @@ final class Execution {
     private void finish(CommandSpec spec, byte[][] arguments, int replyStart, long startNs) {
         ReplyWriter reply = call.reply();
         DeferredCommand late = call.late();
-        long tookNs = System.nanoTime() - startNs;
+        long tookNs = runtime.nanoTime() - startNs;
         if (late != null) {
             late.took(tookNs);
             return;

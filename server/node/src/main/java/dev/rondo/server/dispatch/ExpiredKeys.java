@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
@@ -7,7 +8,6 @@ import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
-import java.util.SplittableRandom;
 
 /**
  * Removes the keys and hash fields that the {@link Expirer} found. The removal works as in a command that finds them
@@ -20,13 +20,14 @@ public final class ExpiredKeys implements Expirer.Removal {
     private final ReplyWriter noReply = new ReplyWriter(0);
 
     public ExpiredKeys(Node node) {
+        NodeRuntime runtime = node.runtime();
         this.node = node;
         databases = node.databases();
         call = new Call(
                 databases,
                 node.commitMode().path(),
                 node.commandStats().newShard(),
-                new SplittableRandom(),
+                runtime.newRandom(),
                 node.events());
     }
 

@@ -1,15 +1,15 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ProcessFacts;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.metrics.HeavyHitters;
 import dev.rondo.server.metrics.HeavyHitters.Hitter;
-import dev.rondo.server.metrics.ProcessFacts;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -61,8 +61,8 @@ public final class HotKeys {
 
     /** The Unix time, and the processor time that the process has used until then. */
     private record Moment(long ms, ProcessFacts.CpuSeconds cpu) {
-        static Moment now(Clock clock) {
-            return new Moment(clock.nowMs(), ProcessFacts.cpu());
+        static Moment now(Clock clock, ProcessFacts process) {
+            return new Moment(clock.nowMs(), process.cpu());
         }
     }
 
@@ -89,6 +89,7 @@ public final class HotKeys {
         }
     }
 
+    private final NodeRuntime runtime;
     private final Options options;
     private final Clock clock;
     private final Moment start;
@@ -98,17 +99,18 @@ public final class HotKeys {
     private final Total selected = new Total();
     private final Total sampled = new Total();
 
-    HotKeys(Options options, Clock clock) {
+    HotKeys(NodeRuntime runtime, Options options, Clock clock) {
+        this.runtime = runtime;
         this.options = options;
         this.clock = clock;
-        this.start = Moment.now(clock);
+        this.start = Moment.now(clock, runtime.process());
         for (int i = 0; i < PARTS; i++) {
             parts[i] = new Part();
         }
     }
 
     void end() {
-        end = Moment.now(clock);
+        end = Moment.now(clock, runtime.process());
     }
 
     void add(byte[][] keys, int slot, long tookNs, long bytes) {
@@ -117,7 +119,7 @@ public final class HotKeys {
             return;
         }
         selected.add(tookNs, bytes);
-        if (options.sample > 1 && ThreadLocalRandom.current().nextInt(options.sample) != 0) {
+        if (options.sample > 1 && runtime.random().nextInt(options.sample) != 0) {
             return;
         }
         sampled.add(tookNs, bytes);
@@ -152,7 +154,7 @@ public final class HotKeys {
 
     private Moment endOrNow() {
         Moment past = end;
-        return past == null ? Moment.now(clock) : past;
+        return past == null ? Moment.now(clock, runtime.process()) : past;
     }
 
     public long startedAtMs() {

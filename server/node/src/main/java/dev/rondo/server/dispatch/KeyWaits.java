@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
@@ -11,7 +13,6 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.Effects;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeyWaiter;
 import dev.rondo.server.keyspace.ServingOrder;
@@ -66,6 +67,7 @@ final class KeyWaits {
                 Consumer<ReplyWriter> answer);
     }
 
+    private final NodeRuntime runtime;
     private final LateAnswer lateAnswer;
     private final Node node;
     private final Call call;
@@ -77,6 +79,7 @@ final class KeyWaits {
     private long wokenBytes;
 
     KeyWaits(LateAnswer lateAnswer, Node node, Call call, Admission admission, @Nullable CommitLedger ledger) {
+        this.runtime = node.runtime();
         this.lateAnswer = lateAnswer;
         this.node = node;
         this.call = call;
@@ -220,7 +223,7 @@ final class KeyWaits {
         List<Slot> borrowed = new ArrayList<>(0);
         List<Runnable> postponed = new ArrayList<>(0);
         wokenBytes = 0;
-        ServingOrder order = new ServingOrder(locked, borrowed);
+        ServingOrder order = new ServingOrder(runtime, locked, borrowed);
         try {
             for (Slot slot = order.next(); slot != null; slot = order.next()) {
                 byte[] key = slot.listeners().pollTouchedQueue();
@@ -322,7 +325,7 @@ final class KeyWaits {
 
     /** Runs the rest of a claimed client's command as a separate command. */
     private void take(BlockedClient blocked, Slot slot, byte[] key, long nowMs) {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         Client client = blocked.client();
         reply.reset();
         reply.budget(node.databases().memory());
@@ -348,7 +351,7 @@ final class KeyWaits {
         if (target != null) {
             blocked.keyspace().slotOf(target).publishSize();
         }
-        blocked.late().took(System.nanoTime() - startNs);
+        blocked.late().took(runtime.nanoTime() - startNs);
         Consumer<ReplyWriter> answer = Faults.replyOf(blocked.arguments(), this::copyOfReply);
         reply.reset(); // a large reply must not stay in memory until the next client is served
         CommitLedger.PendingCommits commits = ledger == null ? null : ledger.handOver(kept);
@@ -403,7 +406,7 @@ final class KeyWaits {
         addTargets(slot, node.clock().nowMs());
         locks.lock();
         try {
-            long nowNs = System.nanoTime();
+            long nowNs = runtime.nanoTime();
             long nowMs = node.clock().nowMs();
             ServingLease lease = node.ownership().lease();
             Runnable later = () -> schedule(via, () -> serveTouched(slot, via));

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.scripting.FunctionLibraries;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.scripting.ScriptException;
@@ -14,11 +15,13 @@ import java.util.function.Consumer;
 public final class LibraryChanges {
     private static final int MAX_ATTEMPTS = 5;
 
+    private final NodeRuntime runtime;
     private final FunctionLibraries libraries;
     private final Consumer<LaneTask> firstLane;
 
     /** @param firstLane queues a task for the first lane */
-    LibraryChanges(FunctionLibraries libraries, Consumer<LaneTask> firstLane) {
+    LibraryChanges(NodeRuntime runtime, FunctionLibraries libraries, Consumer<LaneTask> firstLane) {
+        this.runtime = runtime;
         this.libraries = libraries;
         this.firstLane = firstLane;
     }
@@ -98,7 +101,7 @@ public final class LibraryChanges {
             }
         });
         try {
-            done.join();
+            runtime.join(done);
         } catch (CompletionException e) {
             if (e.getCause() instanceof ScriptException refused) {
                 throw refused;

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Timer;
@@ -14,12 +15,15 @@ import org.jspecify.annotations.Nullable;
  * default; a command then costs two reads of fields. Thread-safe.
  */
 public final class LoadMeter {
+
+    private final NodeRuntime runtime;
     private final Clock clock;
     private volatile @Nullable SlotLoad slots; // null while cluster-slot-stats-enabled is no
     private volatile @Nullable HotKeys running; // null while no search for hot keys is running
     private @Nullable HotKeys latest; // guarded by this
 
-    LoadMeter(Clock clock) {
+    LoadMeter(NodeRuntime runtime, Clock clock) {
+        this.runtime = runtime;
         this.clock = clock;
     }
 
@@ -59,7 +63,7 @@ public final class LoadMeter {
         if (running != null) {
             return false;
         }
-        HotKeys started = new HotKeys(options, clock);
+        HotKeys started = new HotKeys(runtime, options, clock);
         latest = started;
         running = started;
         if (options.durationMs() > 0) {

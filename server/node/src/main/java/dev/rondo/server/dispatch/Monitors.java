@@ -1,7 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
@@ -12,11 +13,11 @@ import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.persistence.Storage;
-import java.util.SplittableRandom;
 
 /**
  * The parts of a node that its dispatchers share. Immutable; the parts are thread-safe.
  *
+ * @param runtime clocks, threads and randomness
  * @param commands the command table
  * @param databases the keys
  * @param ownership which node serves which slot
@@ -34,6 +35,7 @@ import java.util.SplittableRandom;
  * @param storage what is kept on disk
  */
 public record Node(
+        NodeRuntime runtime,
         CommandTable commands,
         Databases databases,
         Ownership ownership,
@@ -61,13 +63,13 @@ public record Node(
     boolean mayRemoveKeys() {
         return pauseGate.isOpen()
                 && !databases.isReadOnly()
-                && !ownership.lease().isOver(System.nanoTime(), clock.nowMs());
+                && !ownership.lease().isOver(runtime.nanoTime(), clock.nowMs());
     }
 
     /** Creates an evictor for one thread. */
     public Evictor newEvictor() {
         Call call =
-                new Call(databases(), commitMode().path(), commandStats().newShard(), new SplittableRandom(), events());
-        return new Evictor(call, clock(), this::mayRemoveKeys);
+                new Call(databases(), commitMode().path(), commandStats().newShard(), runtime.newRandom(), events());
+        return new Evictor(runtime, call, clock(), this::mayRemoveKeys);
     }
 }

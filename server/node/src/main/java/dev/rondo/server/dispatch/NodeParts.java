@@ -1,10 +1,12 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.pubsub.Broker;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts that commands about the node itself use, besides the keys. Immutable; the parts are thread-safe.
  *
+ * @param sockets connects to other servers
  * @param node the node that the commands belong to; available after the command table is created
  * @param config the configuration
  * @param info the sections of INFO
@@ -29,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param stopNow makes the node stop without a handover, soon and on another thread
  */
 public record NodeParts(
+        Sockets sockets,
         Supplier<Node> node,
         Config config,
         Info info,
@@ -41,4 +45,9 @@ public record NodeParts(
         ScriptLanes scripts,
         SharedState shared,
         Runnable stop,
-        Runnable stopNow) {}
+        Runnable stopNow) {
+
+    public NodeRuntime runtime() {
+        return sockets.runtime();
+    }
+}

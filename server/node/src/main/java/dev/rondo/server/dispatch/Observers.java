@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
@@ -38,9 +39,9 @@ public final class Observers {
     private volatile long largeReplyBytes = Long.MAX_VALUE;
     private volatile boolean timesCommands = true;
 
-    public Observers(Clock clock) {
+    public Observers(NodeRuntime runtime, Clock clock) {
         this.clock = clock;
-        this.load = new LoadMeter(clock);
+        this.load = new LoadMeter(runtime, clock);
         for (CommandLog.Kind kind : CommandLog.Kind.values()) {
             logs.put(kind, new CommandLog());
         }

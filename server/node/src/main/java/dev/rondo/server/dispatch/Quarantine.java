@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -9,7 +10,6 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyUse;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;

@@ -1,11 +1,17 @@
 package dev.rondo.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ThreadOptions;
+import dev.rondo.runtime.Waits;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.FunctionLibraries;
 import dev.rondo.server.scripting.LibraryFunction;
@@ -22,7 +28,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -53,9 +58,6 @@ public final class ScriptLanes {
     /** An event loop compiles a script up to this size itself. That is faster than the way to a lane and back. */
     private static final int MAX_INLINE_SOURCE_BYTES = 1024;
 
-    static final int MAX_RUNNERS =
-            MAX_MOVED + MIN_LANES + MAX_LANES + Runtime.getRuntime().availableProcessors();
-
     /** Stack size of script threads. Deeply nested values are read and written recursively. */
     private static final long STACK_BYTES = 16L << 20;
 
@@ -63,6 +65,7 @@ public final class ScriptLanes {
 
     private static final Logger log = LoggerFactory.getLogger(ScriptLanes.class);
 
+    private final NodeRuntime runtime;
     private final Supplier<Node> node;
     private final LongSupplier thresholdMs;
     private final ScriptPermit permit;
@@ -76,16 +79,17 @@ public final class ScriptLanes {
     private volatile List<ScriptRunner> lanes = List.of(); // the first lane has the functions
     private final List<ScriptRunner> runners = new CopyOnWriteArrayList<>(); // of the lanes and the event loops
     private final Queue<ScriptRunner> idle = new ConcurrentLinkedQueue<>(); // back from a moved script
-    private final List<Thread> threads = new ArrayList<>(); // guarded by this
+    private final List<Worker> threads = new ArrayList<>(); // guarded by this
     private volatile boolean closed; // changed under the monitor of this
 
     /** Starts no thread yet. After {@code thresholdMs}, a script is overdue and other clients stop waiting for it. */
-    public ScriptLanes(Supplier<Node> node, boolean isCluster, LongSupplier thresholdMs) {
-        this.permit = new ScriptPermit(!isCluster);
+    public ScriptLanes(NodeRuntime runtime, Supplier<Node> node, boolean isCluster, LongSupplier thresholdMs) {
+        this.runtime = runtime;
+        this.permit = new ScriptPermit(runtime, !isCluster);
         this.node = node;
         this.thresholdMs = thresholdMs;
-        this.libraries = new FunctionLibraries(() -> node.get().clock().nowMs());
-        this.libraryChanges = new LibraryChanges(libraries, this::addToFirst);
+        this.libraries = new FunctionLibraries(runtime, () -> node.get().clock().nowMs());
+        this.libraryChanges = new LibraryChanges(runtime, libraries, this::addToFirst);
     }
 
     /** Cache of known scripts. */
@@ -154,8 +158,12 @@ public final class ScriptLanes {
             return runner;
         }
         synchronized (this) {
-            return closed || runners.size() >= MAX_RUNNERS ? null : addRunner(node.get());
+            return closed || runners.size() >= maxRunners(runtime) ? null : addRunner(node.get());
         }
+    }
+
+    static int maxRunners(NodeRuntime runtime) {
+        return MAX_MOVED + MIN_LANES + MAX_LANES + runtime.processors();
     }
 
     private ScriptRunner addRunner(Node of) {
@@ -237,19 +245,16 @@ public final class ScriptLanes {
         first.add(task);
     }
 
-    private static Thread start(String name, Runnable work) {
-        Thread thread = new Thread(null, work, name, STACK_BYTES);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+    private Worker start(String name, Runnable work) {
+        return runtime.spawn(ThreadOptions.named(name).withStack(STACK_BYTES), work);
     }
 
     // ---- lanes ----
 
-    private static void serve(BlockingQueue<LaneTask> queue, ScriptRunner runner) {
+    private void serve(BlockingQueue<LaneTask> queue, ScriptRunner runner) {
         try {
             while (true) {
-                run(queue.take(), runner);
+                run(requireNonNull(runtime.poll(queue, Waits.FOREVER)), runner);
             }
         } catch (InterruptedException e) {
             log.debug("The node stops", e);
@@ -304,7 +309,7 @@ public final class ScriptLanes {
         Node of = node.get();
         int count = 1;
         if (of.ownership().isCluster()) {
-            int cores = Runtime.getRuntime().availableProcessors();
+            int cores = runtime.processors();
             count += Math.max(MIN_LANES, Math.min(MAX_LANES, cores));
         }
         List<ScriptRunner> started = new ArrayList<>();
@@ -482,13 +487,13 @@ public final class ScriptLanes {
         synchronized (this) {
             closed = true;
         }
-        long endNs = System.nanoTime() + patience.toNanos();
+        long endNs = runtime.nanoTime() + patience.toNanos();
         boolean isWhole = true;
         for (ScriptRunner runner : runners) {
             ScriptRun run = runner.present();
             if (run != null) {
-                while (!run.kill() && runner.present() == run && System.nanoTime() - endNs < 0) {
-                    LockSupport.parkNanos(POLL_NS);
+                while (!run.kill() && runner.present() == run && runtime.nanoTime() - endNs < 0) {
+                    runtime.pause(POLL_NS);
                 }
                 if (runner.present() == run) {
                     run.abort();
@@ -496,7 +501,7 @@ public final class ScriptLanes {
                 }
             }
         }
-        threads.forEach(Thread::interrupt);
+        threads.forEach(Worker::interrupt);
         return isWhole;
     }
 }

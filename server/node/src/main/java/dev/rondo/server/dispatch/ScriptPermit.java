@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -12,12 +13,15 @@ final class ScriptPermit {
     /** Maximum time to spin. A script on another event loop ends sooner than a notification would arrive. */
     private static final long SPIN_NS = 20_000;
 
+    private final NodeRuntime runtime;
+
     /** Fair, so that a lane with a queue of scripts does not starve checkpoints and replication. */
     private final Semaphore permit = new Semaphore(1, true);
 
     private final boolean isNeeded;
 
-    ScriptPermit(boolean isNeeded) {
+    ScriptPermit(NodeRuntime runtime, boolean isNeeded) {
+        this.runtime = runtime;
         this.isNeeded = isNeeded;
     }
 
@@ -31,8 +35,8 @@ final class ScriptPermit {
         if (!isNeeded || permit.tryAcquire()) {
             return true;
         }
-        long untilNs = System.nanoTime() + SPIN_NS;
-        while (System.nanoTime() - untilNs < 0) {
+        long untilNs = runtime.nanoTime() + SPIN_NS;
+        while (runtime.nanoTime() - untilNs < 0) {
             if (permit.tryAcquire()) {
                 return true;
             }
@@ -43,7 +47,7 @@ final class ScriptPermit {
 
     /** Waits for the permit. Returns false after {@code waitMs} milliseconds. */
     boolean tryAcquire(long waitMs) throws InterruptedException {
-        return !isNeeded || permit.tryAcquire(waitMs, TimeUnit.MILLISECONDS);
+        return !isNeeded || runtime.await(permit::tryAcquire, TimeUnit.MILLISECONDS.toNanos(waitMs));
     }
 
     void release() {

@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandGroup;
@@ -56,12 +58,13 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private static final String CHANGED =
             "TRYAGAIN the primary has changed a slot that this script has read from a replica";
 
+    private final NodeRuntime runtime;
     private final ScriptRunner runner;
     private final ScriptRequest request;
     private final LongSupplier thresholdMs;
     private final GroupRole role; // at the start, so that a failover refuses no write in the middle of the script
 
-    private final long startedAtNs = System.nanoTime();
+    private final long startedAtNs;
     private final ReservedSlots kept = new ReservedSlots(this);
     private final SlotLocks locks = new SlotLocks();
     private @Nullable Slot home; // in a cluster, the first slot with keys that the script has touched
@@ -82,7 +85,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private volatile Runnable look = () -> {}; // makes the interpreter check whether the script is killed
     private final Waitlist waiting = new Waitlist();
 
-    ScriptRun(ScriptRunner runner, ScriptRequest request, LongSupplier thresholdMs) {
+    ScriptRun(NodeRuntime runtime, ScriptRunner runner, ScriptRequest request, LongSupplier thresholdMs) {
+        this.runtime = runtime;
+        this.startedAtNs = runtime.nanoTime();
         this.runner = runner;
         this.request = request;
         this.thresholdMs = thresholdMs;
@@ -117,7 +122,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     public long elapsedMs() {
-        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedAtNs);
+        return TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime() - startedAtNs);
     }
 
     /** Ends the script at its next check. Returns false if it has begun to write; then it must run to its end. */
@@ -581,7 +586,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     /** Whether {@code other} waits, directly or through further scripts, for a slot that this script occupies. */
     private boolean isAwaitedBy(@Nullable SlotReservation other) {
         SlotReservation next = other;
-        for (int i = 0; i < ScriptLanes.MAX_RUNNERS && next instanceof ScriptRun run && run != this; i++) {
+        for (int i = 0; i < ScriptLanes.maxRunners(runtime) && next instanceof ScriptRun run && run != this; i++) {
             Slot wanted = run.awaited;
             next = wanted == null ? null : wanted.slotReservation();
         }
@@ -607,7 +612,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         } finally {
             slot.unlock();
         }
-        boolean isVacant = await(vacant);
+        boolean isVacant = await(runtime, vacant);
         if (!isVacant) {
             giveUp.accept(told);
         }
@@ -615,9 +620,9 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     /** Waits for another thread. Returns false after a timeout. */
-    static boolean await(CountDownLatch told) {
+    static boolean await(Waits waits, CountDownLatch told) {
         try {
-            return told.await(MAX_WAIT_MS, TimeUnit.MILLISECONDS);
+            return waits.await(told::await, TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

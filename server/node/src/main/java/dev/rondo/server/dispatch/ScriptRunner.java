@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -28,7 +29,6 @@ import dev.rondo.server.scripting.ScriptMovesException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +59,7 @@ public final class ScriptRunner {
 
     private static final long PERMIT_WAIT_MS = 100;
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final ScriptLanes lanes;
     private final Databases databases;
@@ -71,13 +72,15 @@ public final class ScriptRunner {
     private final Admission admission;
     private final TransactionRunner transactions;
     private final ReplyWriter reply = ReplyWriter.referring(16 * 1024);
-    private final Interpreter interpreter = Interpreter.forScripts();
+    private final Interpreter interpreter;
     private volatile @Nullable ScriptRun present;
     private @Nullable Code unfinished; // rest of a script that continues in another thread
     private volatile boolean isInline; // on an event loop
     private boolean hasPermit;
 
     ScriptRunner(Node node, ScriptLanes lanes) {
+        this.runtime = node.runtime();
+        this.interpreter = Interpreter.forScripts(runtime);
         this.node = node;
         this.lanes = lanes;
         this.databases = node.databases();
@@ -85,7 +88,7 @@ public final class ScriptRunner {
         this.ledger = node.commitMode().newLedger(() -> {}); // the event loops of the clients hold the replies
         CommitPath path = ledger == null ? node.commitMode().path() : ledger;
         this.call = new Call(
-                databases, path, node.commandStats().newShard(false), new SplittableRandom(), node.events(), cluster);
+                databases, path, node.commandStats().newShard(false), runtime.newRandom(), node.events(), cluster);
         call.access(node.access());
         this.execution = new Execution(node, call);
         this.admission = new Admission(node, execution);
@@ -171,7 +174,7 @@ public final class ScriptRunner {
     }
 
     private ScriptRun begin(ScriptRequest request, ReplyWriter to) {
-        ScriptRun run = new ScriptRun(this, request, lanes::thresholdMs);
+        ScriptRun run = new ScriptRun(runtime, this, request, lanes::thresholdMs);
         if (ledger != null) {
             ledger.truncate(0); // the previous request may have failed
         }
@@ -257,7 +260,7 @@ public final class ScriptRunner {
     /** Makes a script leave its event loop if it has run for too long, even if it has taken few steps. Thread-safe. */
     void lookIfInline() {
         ScriptRun run = present;
-        if (run != null && isInline && System.nanoTime() - run.startedAtNs() > MAX_INLINE_NS) {
+        if (run != null && isInline && runtime.nanoTime() - run.startedAtNs() > MAX_INLINE_NS) {
             run.look();
         }
     }
@@ -317,7 +320,7 @@ public final class ScriptRunner {
         isInline = true;
         interpreter.maxInlineNs(MAX_INLINE_NS);
         try {
-            execution.run(request.spec(), request.arguments(), System.nanoTime());
+            execution.run(request.spec(), request.arguments(), runtime.nanoTime());
         } catch (OtherThreadException e) {
             to.truncate(start);
             return Outcome.MOVES;
@@ -396,7 +399,7 @@ public final class ScriptRunner {
         if (verdict != Verdict.RUNS) {
             return verdict == Verdict.ANSWERED;
         }
-        execution.run(spec, request.arguments(), System.nanoTime());
+        execution.run(spec, request.arguments(), runtime.nanoTime());
         return true;
     }
 
@@ -662,7 +665,7 @@ public final class ScriptRunner {
     }
 
     private boolean isLeaseOver() {
-        return node.ownership().lease().isOver(System.nanoTime(), node.clock().nowMs());
+        return node.ownership().lease().isOver(runtime.nanoTime(), node.clock().nowMs());
     }
 
     /**
@@ -675,11 +678,11 @@ public final class ScriptRunner {
             throw new ScriptMovesException();
         }
         ServingLease lease = node.ownership().lease();
-        while (lease.isOver(System.nanoTime(), node.clock().nowMs())) {
+        while (lease.isOver(runtime.nanoTime(), node.clock().nowMs())) {
             CountDownLatch renewed = new CountDownLatch(1);
             Runnable told = renewed::countDown;
-            lease.await(told, System.nanoTime(), node.clock().nowMs());
-            if (!ScriptRun.await(renewed)) {
+            lease.await(told, runtime.nanoTime(), node.clock().nowMs());
+            if (!ScriptRun.await(runtime, renewed)) {
                 lease.forget(told);
             }
         }

@@ -2,9 +2,9 @@ package dev.rondo.server.dispatch;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

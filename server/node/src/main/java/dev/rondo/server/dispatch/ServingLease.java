@@ -9,11 +9,12 @@ import dev.rondo.server.keyspace.Waitlist;
  */
 public final class ServingLease {
     private static final long NS_PER_MS = 1_000_000;
-    /** Practically endless, and far from overflow. */
-    private static final long ENDLESS_NS = Long.MAX_VALUE / 2;
 
-    private volatile long overAtNs = System.nanoTime() + ENDLESS_NS;
-    private volatile long overAtMs = Long.MAX_VALUE;
+    /** The value of {@link #overAtMs} until the first renewal. */
+    private static final long ENDLESS = Long.MAX_VALUE;
+
+    private volatile long overAtNs;
+    private volatile long overAtMs = ENDLESS;
     private final Waitlist waiting = new Waitlist();
 
     /** Creates a lease that is endless until its first renewal. */
@@ -26,7 +27,8 @@ public final class ServingLease {
      * @param nowMs time of day, which also advances while the machine sleeps
      */
     public boolean isOver(long nowNs, long nowMs) {
-        return nowNs - overAtNs > 0 || nowMs > overAtMs;
+        long endMs = overAtMs;
+        return endMs != ENDLESS && (nowNs - overAtNs > 0 || nowMs > endMs);
     }
 
     /** Calls {@code retry} as soon as this node may serve, perhaps at once. {@code retry} must only schedule work. */
@@ -78,7 +80,7 @@ public final class ServingLease {
     }
 
     private void last(long lengthNs, long fromNs, long fromMs) {
+        overAtNs = fromNs + lengthNs; // first, because it counts as soon as the lease is not endless
         overAtMs = fromMs + lengthNs / NS_PER_MS;
-        overAtNs = fromNs + lengthNs;
     }
 }

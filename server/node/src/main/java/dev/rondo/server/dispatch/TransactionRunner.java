@@ -1,5 +1,6 @@
 package dev.rondo.server.dispatch;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Transaction;
 import dev.rondo.server.command.Arguments;
@@ -32,6 +33,7 @@ final class TransactionRunner {
     private static final String UNRESERVABLE = "CROSSSLOT In commit mode raft, a transaction with MIGRATE or a command"
             + " on all keys can write only to the slot that it watches";
 
+    private final NodeRuntime runtime;
     private final Databases databases;
     private final AccessControl access;
     private final boolean cluster;
@@ -44,6 +46,7 @@ final class TransactionRunner {
 
     /** {@code locks} belongs to the caller, which runs one request at a time. */
     TransactionRunner(Node node, Call call, Execution execution, Admission admission, KeyWaits waits, SlotLocks locks) {
+        this.runtime = node.runtime();
         this.databases = node.databases();
         this.access = node.access();
         this.cluster = node.ownership().isCluster();
@@ -201,7 +204,7 @@ final class TransactionRunner {
         runQueued(Client.of(call), reply, queued -> {
             call.keyspace(run.request().keyspace(databases)); // an earlier command may be SELECT
             if (queued.spec().runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
-                execution.run(queued.spec(), queued.arguments(), System.nanoTime());
+                execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
                 return;
             }
             String refusal = run.run(queued.spec(), queued.arguments(), reply);
@@ -370,7 +373,7 @@ final class TransactionRunner {
         try {
             runQueued(client, reply, queued -> {
                 call.keyspace(databases.get(client.database())); // an earlier command may be SELECT
-                execution.run(queued.spec(), queued.arguments(), System.nanoTime());
+                execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
             });
         } finally {
             call.commit();

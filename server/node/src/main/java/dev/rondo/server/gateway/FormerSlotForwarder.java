@@ -2,6 +2,7 @@ package dev.rondo.server.gateway;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
@@ -24,11 +25,14 @@ import java.util.function.Consumer;
  * <p>Confined to one event loop.
  */
 final class FormerSlotForwarder implements FormerSlotDetour {
+
+    private final NodeRuntime runtime;
     private final Dispatcher dispatcher;
     private final Topology topology;
     private final Router router;
 
-    FormerSlotForwarder(Dispatcher dispatcher, Topology topology, Router router) {
+    FormerSlotForwarder(NodeRuntime runtime, Dispatcher dispatcher, Topology topology, Router router) {
+        this.runtime = runtime;
         this.dispatcher = dispatcher;
         this.topology = topology;
         this.router = router;
@@ -90,12 +94,19 @@ final class FormerSlotForwarder implements FormerSlotDetour {
             client.connection().retry(arguments);
             return;
         }
-        ProxySession session = new ProxySession(client, router);
+        ProxySession session = new ProxySession(runtime, client, router);
         Consumer<byte[]> onReply = suspend(session);
         if (isScan) {
             new ScanRequest(session, arguments, slots, onReply).start(cursor);
         } else {
-            new AllSlotsRequest(session, router, arguments, slots, ReplyAggregator.of(spec), onReply).start();
+            new AllSlotsRequest(
+                            session,
+                            router,
+                            arguments,
+                            slots,
+                            ReplyAggregator.of(spec, session.runtime().random()),
+                            onReply)
+                    .start();
         }
     }
 
@@ -113,7 +124,7 @@ final class FormerSlotForwarder implements FormerSlotDetour {
         if (slot < 0 || !topology.isFormerWithoutCopy(slot)) {
             return false;
         }
-        ProxySession session = new ProxySession(client, router);
+        ProxySession session = new ProxySession(runtime, client, router);
         session.submit(new ForwardedRequest(session, arguments, slot, true, suspend(session)));
         return true;
     }

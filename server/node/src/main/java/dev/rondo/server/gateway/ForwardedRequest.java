@@ -138,7 +138,7 @@ final class ForwardedRequest implements Link.ReplyHandler {
     ForwardedRequest of(CommandSpec spec) {
         isScript = spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
         timeout = spec.blockTimeout();
-        blocksSinceNs = System.nanoTime();
+        blocksSinceNs = session.runtime().nanoTime();
         return this;
     }
 
@@ -196,7 +196,9 @@ final class ForwardedRequest implements Link.ReplyHandler {
     /** Sends the request. */
     void send(Link by) {
         byte[][] last = timeout != null && sentOver != null
-                ? timeout.shortened(arguments, TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - blocksSinceNs))
+                ? timeout.shortened(
+                        arguments,
+                        TimeUnit.NANOSECONDS.toMillis(session.runtime().nanoTime() - blocksSinceNs))
                 : arguments;
         sentOver = by;
         pendingReplies = before.size() + 1;

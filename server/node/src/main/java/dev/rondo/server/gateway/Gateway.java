@@ -1,6 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Identity;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Dispatcher;
@@ -25,6 +26,7 @@ public final class Gateway {
     /** The channels of all other nodes may take this fraction of the heap: 1/32. */
     private static final int PARTS_OF_HEAP = 32;
 
+    private final NodeRuntime runtime;
     private final Topology topology;
     private final NodeParts parts;
     private final GatewayStats stats = new GatewayStats();
@@ -32,10 +34,12 @@ public final class Gateway {
     private final SubscriberCounts subscribers;
 
     public Gateway(Topology topology, NodeParts parts) {
+        this.runtime = parts.runtime();
         this.topology = topology;
         this.parts = parts;
-        this.events = new KeyspaceEventRelay(topology, stats, parts.broker());
+        this.events = new KeyspaceEventRelay(runtime, topology, stats, parts.broker());
         this.subscribers = new SubscriberCounts(
+                runtime,
                 parts.broker(),
                 new OtherNodes(topology),
                 parts.config().get(Config.GATEWAY_PORT) > 0,
@@ -78,7 +82,7 @@ public final class Gateway {
         Node node = parts.node().get();
         Dispatcher dispatcher = new Dispatcher(node);
         dispatcher.detourForFormerSlots(
-                new FormerSlotForwarder(dispatcher, topology, new Router(node, topology, stats)));
+                new FormerSlotForwarder(runtime, dispatcher, topology, new Router(node, topology, stats)));
         return dispatcher;
     }
 

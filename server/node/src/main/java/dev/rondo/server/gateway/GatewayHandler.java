@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.RequestSlots;
@@ -62,6 +63,7 @@ final class GatewayHandler implements RequestHandler {
         }
     };
 
+    private final NodeRuntime runtime;
     private final Dispatcher local;
     private final Node node;
     private final CommandTable commands;
@@ -82,6 +84,7 @@ final class GatewayHandler implements RequestHandler {
             KeyspaceEventRelay events,
             SubscriberCounts subscribers,
             CrossSlotHint crossSlotHint) {
+        this.runtime = node.runtime();
         this.local = new Dispatcher(node);
         this.node = node;
         this.commands = node.commands();
@@ -107,7 +110,7 @@ final class GatewayHandler implements RequestHandler {
     public Object opened(Connection connection) {
         Client client = node.clients().openedAtGateway(connection);
         client.home(local);
-        client.proxySession(new ProxySession(client, router));
+        client.proxySession(new ProxySession(runtime, client, router));
         router.stats().clients.increment();
         return client;
     }
@@ -399,7 +402,7 @@ final class GatewayHandler implements RequestHandler {
                     CommandException.wrongArity(spec.fullName()).getMessage()));
             return;
         }
-        MultiShardRequest split = MultiShardRequest.of(spec, arguments);
+        MultiShardRequest split = MultiShardRequest.of(runtime, spec, arguments);
         ReplyCollector collector =
                 new ReplyCollector(session, split.parts().size(), replies -> onReply.accept(split.merge(replies)));
         for (int i = 0; i < split.parts().size(); i++) {
@@ -458,7 +461,7 @@ final class GatewayHandler implements RequestHandler {
     }
 
     private void broadcast(ProxySession session, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        ReplyAggregator aggregator = ReplyAggregator.of(spec);
+        ReplyAggregator aggregator = ReplyAggregator.of(spec, session.runtime().random());
         Consumer<byte[]> onReply = reserveReply(session.client(), spec, arguments, reply);
         if (route == Route.ALL_SLOTS) {
             new AllSlotsRequest(session, router, arguments, ALL_SLOTS, aggregator, onReply).start();

@@ -3,8 +3,9 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.resp.Ascii;
@@ -35,6 +36,7 @@ final class KeyspaceEventRelay {
     /** A client that has not subscribed yet, because events of other nodes would still be missing. */
     private record Waiting(Runnable action, long sinceNs) {}
 
+    private final NodeRuntime runtime;
     private final Topology topology;
     private final LinkFactory linkFactory;
     private final Broker broker;
@@ -45,9 +47,10 @@ final class KeyspaceEventRelay {
     /** The connections, and whether the node sends its events. Confined to the event loop of the relay. */
     private final Map<NodeId, Source> sources = new HashMap<>();
 
-    KeyspaceEventRelay(Topology topology, GatewayStats stats, Broker broker) {
+    KeyspaceEventRelay(NodeRuntime runtime, Topology topology, GatewayStats stats, Broker broker) {
+        this.runtime = runtime;
         this.topology = topology;
-        this.linkFactory = new LinkFactory(topology, stats);
+        this.linkFactory = new LinkFactory(runtime, topology, stats);
         this.broker = broker;
     }
 
@@ -73,7 +76,7 @@ final class KeyspaceEventRelay {
     /** Adds a client. Runs the action when all nodes send their events, or after a while. */
     synchronized void add(Client client, Runnable whenReady) {
         listeners.put(client, true);
-        waiting.add(new Waiting(whenReady, System.nanoTime()));
+        waiting.add(new Waiting(whenReady, runtime.nanoTime()));
         if (near == null) {
             near = client.connection();
             near.loop().execute(this::tick);
@@ -136,7 +139,7 @@ final class KeyspaceEventRelay {
 
     private void release(boolean isComplete) {
         List<Waiting> ready = new ArrayList<>();
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         synchronized (this) {
             for (Waiting each : waiting) {
                 if (isComplete || nowNs - each.sinceNs > SUBSCRIBE_TIMEOUT_NS) {

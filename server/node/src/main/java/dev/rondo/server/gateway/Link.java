@@ -1,9 +1,10 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Upstream;
@@ -79,11 +80,12 @@ final class Link implements Upstream.Events {
     private byte @Nullable [] origin; // the header that was sent last
     private String reason = ""; // why it has ended
     private boolean isClosedLocally; // by this node
-    private long usedAtNs = System.nanoTime();
+    private long usedAtNs;
 
     /** Only the {@link LinkFactory} creates links. */
     @SuppressWarnings("NullAway.Init") // the upstream is set when the link is opened
-    Link(LinkFactory linkFactory, Member member, boolean isToThisNode, boolean isShared) {
+    Link(NodeRuntime runtime, LinkFactory linkFactory, Member member, boolean isToThisNode, boolean isShared) {
+        this.usedAtNs = runtime.nanoTime();
         this.linkFactory = linkFactory;
         this.member = member;
         this.isToThisNode = isToThisNode;

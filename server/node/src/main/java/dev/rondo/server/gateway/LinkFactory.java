@@ -1,6 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.Connection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -25,17 +26,19 @@ final class LinkFactory {
 
     /** The last of {@code count} links to one node that have failed in a row. */
     private record Failure(Link link, int count, long atNs) {
-        boolean isRecent() {
-            return System.nanoTime() - atNs < INITIAL_BACKOFF_NS << Math.min(MAX_DOUBLINGS, count - 1);
+        boolean isRecent(long nowNs) {
+            return nowNs - atNs < INITIAL_BACKOFF_NS << Math.min(MAX_DOUBLINGS, count - 1);
         }
     }
 
+    private final NodeRuntime runtime;
     private final Topology topology;
     private final GatewayStats stats;
     private final Map<Member, Failure> failures = new HashMap<>();
     private final Set<Link> connecting = new HashSet<>();
 
-    LinkFactory(Topology topology, GatewayStats stats) {
+    LinkFactory(NodeRuntime runtime, Topology topology, GatewayStats stats) {
+        this.runtime = runtime;
         this.topology = topology;
         this.stats = stats;
     }
@@ -48,11 +51,11 @@ final class LinkFactory {
      */
     Link open(Member member, boolean isShared, Connection near) {
         Failure last = failures.get(member);
-        if (last != null && last.isRecent()) {
+        if (last != null && last.isRecent(runtime.nanoTime())) {
             return last.link;
         }
         boolean isToThisNode = member.id().equals(topology.self().id());
-        Link link = new Link(this, member, isToThisNode, isShared);
+        Link link = new Link(runtime, this, member, isToThisNode, isShared);
         link.connect(near, topology.transportTo(member));
         connecting.add(link);
         stats.links.increment();
@@ -84,12 +87,13 @@ final class LinkFactory {
             stats.failedLinks.increment();
         }
         Failure last = failures.get(link.member);
-        if (!hasFailed || last != null && last.isRecent()) { // links that were opened together count once
+        if (!hasFailed
+                || last != null && last.isRecent(runtime.nanoTime())) { // links that were opened together count once
             return;
         }
         int count = last == null ? 1 : last.count + 1;
         failures.keySet().retainAll(topology.members());
-        failures.put(link.member, new Failure(link, count, System.nanoTime()));
+        failures.put(link.member, new Failure(link, count, runtime.nanoTime()));
         if (count == FAILURES_TO_LOG) {
             log.warn("The gateway can't connect to {}: {}", link.member.address(), link.reason());
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.KeySpec;
 import dev.rondo.server.command.Routing.ResponsePolicy;
@@ -38,7 +39,7 @@ record MultiShardRequest(List<Part> parts, ReplyAggregator aggregator) {
     }
 
     /** Splits a complete request by slot. If the keys are counted, each part has its own count, and all options. */
-    static MultiShardRequest of(CommandSpec spec, byte[][] arguments) {
+    static MultiShardRequest of(NodeRuntime runtime, CommandSpec spec, byte[][] arguments) {
         KeySpec keySpec = spec.keySpecs().get(0);
         int[] positions = Objects.requireNonNull(keySpec.positions(arguments));
         Map<Integer, List<Integer>> keysBySlot = new LinkedHashMap<>();
@@ -62,7 +63,7 @@ record MultiShardRequest(List<Part> parts, ReplyAggregator aggregator) {
             System.arraycopy(arguments, arguments.length - options, command, command.length - options, options);
             parts.add(new Part(slot, command, keys));
         });
-        return new MultiShardRequest(parts, ReplyAggregator.of(spec));
+        return new MultiShardRequest(parts, ReplyAggregator.of(spec, runtime.random()));
     }
 
     /** The reply to the whole command. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
 import dev.rondo.server.client.RequestSlots;
@@ -39,6 +40,7 @@ final class ProxySession {
     /** A client is closed if its replies take more memory than this. */
     static final long MAX_HELD_BYTES = Runtime.getRuntime().maxMemory() / 8;
 
+    private final NodeRuntime runtime;
     private final Client client;
     private final Router router;
     private final BufferReservation reservation; // for heldBytes
@@ -64,7 +66,8 @@ final class ProxySession {
     private int smallRepliesDue;
     private byte @Nullable [] header; // names the client and its turn; null if a new one is due
 
-    ProxySession(Client client, Router router) {
+    ProxySession(NodeRuntime runtime, Client client, Router router) {
+        this.runtime = runtime;
         this.client = client;
         this.router = router;
         this.reservation = client.connection().newReservation();
@@ -264,7 +267,7 @@ final class ProxySession {
 
     /** Called when a request must be sent again. */
     void retry(ForwardedRequest request, String problem) {
-        request.failed(problem, System.nanoTime());
+        request.failed(problem, runtime.nanoTime());
         router.stats().repeated.increment();
         header = null; // the node may have ended the turn
         leave(request);
@@ -337,7 +340,7 @@ final class ProxySession {
             waiting.removeIf(ForwardedRequest::endsWithClient);
         }
         isExclusive = inFlight > 0 && isExclusive;
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         ForwardedRequest first = waiting.peek();
         while (first != null && mayFollow(first) && trySendOrFail(first, nowNs)) {
             waiting.remove();
@@ -400,5 +403,9 @@ final class ProxySession {
             watchLink = null;
             link.close("its client is gone");
         }
+    }
+
+    NodeRuntime runtime() {
+        return runtime;
     }
 }

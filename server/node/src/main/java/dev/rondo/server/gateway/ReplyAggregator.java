@@ -15,19 +15,20 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
 
 /**
- * Makes one reply of the replies to the parts of a command. Pure functions.
+ * Makes one reply of the replies to the parts of a command. For one thread.
  *
  * @param isWrite whether the parts change keys
+ * @param random chooses among the replies to RANDOMKEY
  */
-record ReplyAggregator(ResponsePolicy policy, boolean isWrite) {
+record ReplyAggregator(ResponsePolicy policy, boolean isWrite, RandomGenerator random) {
     private static final byte[] NOT_BUSY = ForwardedRequest.error(Errors.NOT_BUSY);
     private static final byte[] NO_SUCH_CLIENT = ForwardedRequest.error(Errors.NO_SUCH_CLIENT);
 
-    static ReplyAggregator of(CommandSpec spec) {
-        return new ReplyAggregator(spec.routing().response(), spec.is(Flag.WRITE));
+    static ReplyAggregator of(CommandSpec spec, RandomGenerator random) {
+        return new ReplyAggregator(spec.routing().response(), spec.is(Flag.WRITE), random);
     }
 
     /** Whether the parts change keys or the state of nodes. */
@@ -120,12 +121,10 @@ record ReplyAggregator(ResponsePolicy policy, boolean isWrite) {
         return EncodedReplies.array(count, contents);
     }
 
-    private static byte[] random(List<byte[]> replies) {
+    private byte[] random(List<byte[]> replies) {
         List<byte[]> present =
                 replies.stream().filter(reply -> !EncodedReplies.isNull(reply)).toList();
-        return present.isEmpty()
-                ? replies.get(0)
-                : present.get(ThreadLocalRandom.current().nextInt(present.size()));
+        return present.isEmpty() ? replies.get(0) : present.get(random.nextInt(present.size()));
     }
 
     /** The cluster has no value for a directive that differs. A pattern does not match it, and its name is an error. */

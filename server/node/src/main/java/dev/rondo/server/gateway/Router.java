@@ -3,6 +3,7 @@ package dev.rondo.server.gateway;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.KeySlot;
@@ -38,6 +39,7 @@ final class Router {
     /** Further links stay this long, so that a varying load does not cause a TLS handshake for each request. */
     private static final long SURPLUS_TIMEOUT_NS = 5_000_000_000L;
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final Topology topology;
     private final LinkFactory linkFactory;
@@ -55,9 +57,10 @@ final class Router {
     private boolean ticks;
 
     Router(Node node, Topology topology, GatewayStats stats) {
+        this.runtime = node.runtime();
         this.node = node;
         this.topology = topology;
-        this.linkFactory = new LinkFactory(topology, stats);
+        this.linkFactory = new LinkFactory(runtime, topology, stats);
         this.stats = stats;
         this.keyspace = node.databases().get(0);
     }
@@ -103,7 +106,7 @@ final class Router {
             }
         }
         if (owner == null) {
-            lostSinceNs.computeIfAbsent(index, slotIndex -> System.nanoTime());
+            lostSinceNs.computeIfAbsent(index, slotIndex -> runtime.nanoTime());
         }
         return owner;
     }
@@ -260,7 +263,7 @@ final class Router {
 
     /** Takes back a connection that only one request has used. */
     void release(Link link) {
-        link.released(System.nanoTime());
+        link.released(runtime.nanoTime());
         if (!link.isClosed()) {
             idle.computeIfAbsent(link.member.id(), id -> new ArrayDeque<>()).add(link);
         }
@@ -268,7 +271,7 @@ final class Router {
 
     /** Closes the connections to nodes that are gone, so that their requests go on, and those that nobody needs. */
     private void tick() {
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         all.removeIf(Link::isClosed);
         Set<Identity> reachable = topology.members().stream().map(Identity::of).collect(Collectors.toSet());
         for (Link link : new ArrayList<>(all)) {

@@ -1,6 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Identity;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.proto.SubscriberProtos.CountMessage;
 import dev.rondo.server.proto.SubscriberProtos.CountUpdate;
@@ -31,6 +32,7 @@ final class SubscriberCounts implements RemoteSubscribers {
         void send(Identity to, CountMessage message);
     }
 
+    private final NodeRuntime runtime;
     private final Broker broker;
     private final Peers peers;
     private final boolean hasGateway;
@@ -41,7 +43,8 @@ final class SubscriberCounts implements RemoteSubscribers {
     private volatile CompletableFuture<Boolean> known = CompletableFuture.completedFuture(true);
 
     /** @param maxBytes the memory for the names of all other nodes */
-    SubscriberCounts(Broker broker, Peers peers, boolean hasGateway, long maxBytes) {
+    SubscriberCounts(NodeRuntime runtime, Broker broker, Peers peers, boolean hasGateway, long maxBytes) {
+        this.runtime = runtime;
         this.broker = broker;
         this.peers = peers;
         this.hasGateway = hasGateway;
@@ -112,7 +115,8 @@ final class SubscriberCounts implements RemoteSubscribers {
     /** Completes when there is no {@link #problem}, or after a while. A node that has just joined needs a moment. */
     synchronized CompletableFuture<?> whenKnown() {
         if (known.isDone() && problem() != null) {
-            known = new CompletableFuture<Boolean>().completeOnTimeout(false, KNOWN_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            known = runtime.completeOnTimeout(
+                    new CompletableFuture<>(), false, TimeUnit.MILLISECONDS.toNanos(KNOWN_TIMEOUT_MS));
         }
         return known;
     }

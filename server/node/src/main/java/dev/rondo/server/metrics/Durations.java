@@ -7,9 +7,9 @@ public final class Durations {
     private final LongAdder count = new LongAdder();
     private final LongAdder totalNs = new LongAdder();
 
-    /** Counts an event that began at {@code startNs} of {@link System#nanoTime} and ends now. */
-    public void since(long startNs) {
-        totalNs.add(System.nanoTime() - startNs);
+    /** Counts an event that has taken this time. */
+    public void add(long durationNs) {
+        totalNs.add(durationNs);
         count.increment();
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.metrics;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.function.LongSupplier;
 
 /**
@@ -28,8 +29,8 @@ public final class Rate {
     }
 
     /** Measures the growth per second. */
-    public static Rate perSecond(LongSupplier counter) {
-        return new Rate(counter, System::nanoTime, NS_PER_SECOND);
+    public static Rate perSecond(NodeRuntime runtime, LongSupplier counter) {
+        return new Rate(counter, runtime::nanoTime, NS_PER_SECOND);
     }
 
     /** Measures the growth of {@code counter} per unit of {@code base}. */

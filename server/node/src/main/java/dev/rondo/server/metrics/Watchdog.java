@@ -1,6 +1,9 @@
 package dev.rondo.server.metrics;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -10,7 +13,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -86,6 +88,7 @@ public final class Watchdog implements AutoCloseable {
         }
     }
 
+    private final NodeRuntime runtime;
     private final List<Watched> all = new CopyOnWriteArrayList<>();
     private final Consumer<String> alarm;
     private final LongSupplier timeoutMs;
@@ -93,27 +96,35 @@ public final class Watchdog implements AutoCloseable {
     private final LongAdder stalls = new LongAdder();
     private final LongAdder timesStuck = new LongAdder();
     private volatile List<String> stuck = List.of();
-    private @Nullable Thread looker;
+    private @Nullable Worker looker;
     private volatile boolean closed;
     private long lookedAtNs;
 
     /** Creates a watchdog that logs its reports. {@link #start} starts it. */
-    public Watchdog(LongSupplier timeoutMs) {
-        this(timeoutMs, log::error);
+    public Watchdog(NodeRuntime runtime, LongSupplier timeoutMs) {
+        this(runtime, timeoutMs, log::error);
     }
 
     /** Creates a watchdog that reports to {@code alarm}. Unless it is started, it checks only in {@link #look}. */
-    Watchdog(LongSupplier timeoutMs, Consumer<String> alarm) {
+    Watchdog(NodeRuntime runtime, LongSupplier timeoutMs, Consumer<String> alarm) {
+        this.runtime = runtime;
         this.timeoutMs = timeoutMs;
         this.alarm = alarm;
     }
 
     /** Starts to check the threads, from a thread of its own. The listener gets each result, and must not block. */
     public synchronized void start(Consumer<Verdict> listener) {
-        Thread thread = new Thread(() -> lookOn(listener), "watchdog");
-        thread.setDaemon(true);
-        thread.start();
-        looker = thread;
+        looker = runtime.start("watchdog", () -> {
+            if (closed) {
+                return Agent.END;
+            }
+            try {
+                listener.accept(look(runtime.nanoTime()));
+            } catch (RuntimeException | Error e) {
+                Guard.tell(log, "The threads of this node could not be looked at", e);
+            }
+            return PERIOD_NS;
+        });
     }
 
     /** Watches a vital thread. {@code executor} must run tasks on this thread and accept them without blocking. */
@@ -165,15 +176,6 @@ public final class Watchdog implements AutoCloseable {
     /** The number of stalls since the start. */
     public long stalls() {
         return stalls.sum();
-    }
-
-    private void lookOn(Consumer<Verdict> listener) {
-        // Made once: in the loop, it would need memory outside of the guard.
-        Runnable looking = () -> listener.accept(look(System.nanoTime()));
-        while (!closed) {
-            Guard.run(log, "The threads of this node could not be looked at", looking);
-            LockSupport.parkNanos(PERIOD_NS);
-        }
     }
 
     Verdict look(long nowNs) {
@@ -271,7 +273,7 @@ public final class Watchdog implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         if (looker != null) {
-            LockSupport.unpark(looker);
+            looker.wake();
         }
     }
 }

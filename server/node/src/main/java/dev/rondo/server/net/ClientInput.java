@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.resp.RequestDecoder;
@@ -23,6 +24,7 @@ import java.util.List;
 final class ClientInput {
     private static final byte[] NOTHING = {};
 
+    private final NodeRuntime runtime;
     private final Connection connection;
     private final ClientOutput output;
     private final ChannelHandlerContext context;
@@ -32,7 +34,7 @@ final class ClientInput {
     private final EventLoopContext worker;
     private byte[] leftover = NOTHING; // the rest of the input that was processed last
     private final WaitingInput waiting = new WaitingInput(); // what comes after that
-    private volatile long waitingGrewAtNs = System.nanoTime();
+    private volatile long waitingGrewAtNs;
     private volatile boolean waitsForClient;
     private boolean isContinuationDue; // whether a task will go on with the waiting input
     private int processedBytes; // size of the input that is being processed
@@ -49,6 +51,8 @@ final class ClientInput {
             ChannelHandlerContext context,
             Listener listener,
             EventLoopContext worker) {
+        this.runtime = listener.runtime();
+        this.waitingGrewAtNs = runtime.nanoTime();
         this.connection = connection;
         this.output = output;
         this.context = context;
@@ -168,7 +172,7 @@ final class ClientInput {
         }
         if (mustWait() || !waiting.isEmpty()) {
             waiting.add(input, length);
-            waitingGrewAtNs = System.nanoTime();
+            waitingGrewAtNs = runtime.nanoTime();
             updateReading();
         } else if (leftover.length == 0) {
             process(input, length);

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -28,6 +29,7 @@ final class ClientOutput {
     /** Maximum number of chunks of held output in a row. Then the loop serves other clients. */
     private static final int CHUNKS_AT_ONCE = 4;
 
+    private final NodeRuntime runtime;
     final PushQueue pushes = new PushQueue();
 
     private final ChannelHandlerContext context;
@@ -37,12 +39,14 @@ final class ClientOutput {
     private long sentBytes;
     private boolean chunkUnderWay;
     private boolean discards;
-    private volatile long chunkSentAtNs = System.nanoTime();
+    private volatile long chunkSentAtNs;
     private volatile OutputLimit limit = OutputLimit.NONE;
     private long overSoftLimitSinceNs;
 
     /** @param whenChunkLeft must see to it that {@link #chunkSent} and {@link #release} are called later */
-    ClientOutput(ChannelHandlerContext context, NetworkStats stats, Runnable whenChunkLeft) {
+    ClientOutput(NodeRuntime runtime, ChannelHandlerContext context, NetworkStats stats, Runnable whenChunkLeft) {
+        this.runtime = runtime;
+        this.chunkSentAtNs = runtime.nanoTime();
         this.context = context;
         this.stats = stats;
         this.whenChunkLeft = whenChunkLeft;
@@ -128,7 +132,7 @@ final class ClientOutput {
     /** Lets {@link #release} go on with the next chunk. */
     void chunkSent() {
         chunkUnderWay = false;
-        chunkSentAtNs = System.nanoTime();
+        chunkSentAtNs = runtime.nanoTime();
     }
 
     /** Closes the socket after it has taken what was written. Held output is not waited for. */
@@ -220,7 +224,7 @@ final class ClientOutput {
             return false;
         }
         long pending = pendingBytes();
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         if (!present.isOverSoft(pending)) {
             overSoftLimitSinceNs = 0;
         } else if (overSoftLimitSinceNs == 0) {

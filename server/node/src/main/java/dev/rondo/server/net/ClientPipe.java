@@ -1,6 +1,6 @@
 package dev.rondo.server.net;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Guard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -1,6 +1,7 @@
 package dev.rondo.server.net;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -8,11 +9,17 @@ import org.slf4j.LoggerFactory;
 final class ClientWarnings {
     private static final Logger log = LoggerFactory.getLogger(ClientWarnings.class);
 
-    final RateLimitedWarning badRequest =
-            new RateLimitedWarning(log, "Clients closed for a malformed or too large request");
-    final RateLimitedWarning inputLimit =
-            new RateLimitedWarning(log, "Clients closed because they send and do not read");
-    final RateLimitedWarning outputLimit = new RateLimitedWarning(log, "Clients closed at their output limit");
-    final RateLimitedWarning lostRequests = new RateLimitedWarning(log, "Clients that have gone without reading");
-    final RateLimitedWarning unexpected = new RateLimitedWarning(log, "Clients closed after an unexpected error");
+    final RateLimitedWarning badRequest;
+    final RateLimitedWarning inputLimit;
+    final RateLimitedWarning outputLimit;
+    final RateLimitedWarning lostRequests;
+    final RateLimitedWarning unexpected;
+
+    ClientWarnings(NodeRuntime runtime) {
+        this.badRequest = new RateLimitedWarning(runtime, log, "Clients closed for a malformed or too large request");
+        this.inputLimit = new RateLimitedWarning(runtime, log, "Clients closed because they send and do not read");
+        this.outputLimit = new RateLimitedWarning(runtime, log, "Clients closed at their output limit");
+        this.lostRequests = new RateLimitedWarning(runtime, log, "Clients that have gone without reading");
+        this.unexpected = new RateLimitedWarning(runtime, log, "Clients closed after an unexpected error");
+    }
 }

@@ -1,7 +1,8 @@
 package dev.rondo.server.net;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.RenamedCommands;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
@@ -59,6 +60,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         ENDED
     }
 
+    private final NodeRuntime runtime;
     private final EventLoopContext worker;
     private final Listener listener;
     private final ClientActivity activity = new ClientActivity();
@@ -88,6 +90,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     @SuppressWarnings("NullAway.Init") // the rest is set when Netty supplies the channel
     Connection(EventLoopContext worker, Listener listener) {
+        this.runtime = listener.runtime();
         this.worker = worker;
         this.listener = listener;
     }
@@ -262,7 +265,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         usesTls = isFromNode() || ctx.channel().hasAttr(Addresses.SOCKET_FILE)
                 ? listener.isTlsOnly()
                 : ctx.pipeline().get(SslHandler.class) != null;
-        output = new ClientOutput(ctx, listener.stats(), () -> executeAfterOthers(this::chunkSent));
+        output = new ClientOutput(runtime, ctx, listener.stats(), () -> executeAfterOthers(this::chunkSent));
         input = new ClientInput(this, output, ctx, listener, worker);
         remoteAddress = Addresses.text(ctx.channel(), ctx.channel().remoteAddress());
         localAddress = Addresses.text(ctx.channel(), ctx.channel().localAddress());
@@ -330,7 +333,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** The time since waiting input last grew, or a piece of held output was sent. Any thread may call it. */
     public long stillMs() {
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         return TimeUnit.NANOSECONDS.toMillis(Math.min(nowNs - input.waitingGrewAtNs(), nowNs - output.chunkSentAtNs()));
     }
 
@@ -836,5 +839,9 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         } else {
             Guard.tell(log, "Closing a connection after an unexpected error", cause);
         }
+    }
+
+    public NodeRuntime runtime() {
+        return runtime;
     }
 }

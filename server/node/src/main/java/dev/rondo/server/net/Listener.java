@@ -1,15 +1,14 @@
 package dev.rondo.server.net;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ThreadOptions;
 import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelConfig;
-import io.netty.channel.ChannelFactory;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -17,24 +16,10 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.ServerChannel;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollIoHandler;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketProtocolFamily;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.channel.unix.IntegerUnixChannelOption;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
-import java.net.Inet6Address;
 import java.net.InetSocketAddress;
-import java.nio.channels.spi.SelectorProvider;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,8 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Accepts connections on a port, and on a second one with TLS, and serves them on a fixed set of event loops: epoll
- * where the platform has it, NIO elsewhere. Thread-safe.
+ * Accepts connections on a port, and on a second one with TLS, and serves them on a fixed set of event loops.
+ * Thread-safe.
  */
 public final class Listener implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Listener.class);
@@ -100,14 +85,10 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    final ClientWarnings warnings = new ClientWarnings();
+    final ClientWarnings warnings;
 
-    /** The most connections that a loop accepts in one round. */
-    private static final int MAX_ACCEPTS = 128;
-
-    // the level and the number of a socket option of Linux
-    private static final int IPPROTO_IPV6 = 41;
-    private static final int IPV6_V6ONLY = 26;
+    private final Sockets sockets;
+    private final NodeRuntime runtime;
 
     private final NetworkStats stats;
     private final EventLoopGroup loops;
@@ -127,16 +108,18 @@ public final class Listener implements AutoCloseable {
     private volatile boolean isFinishing;
 
     /** Prepares the event loops; {@link #open} starts to accept. Each loop takes one handler from {@code handlers}. */
-    public Listener(ListenerSettings settings, Supplier<RequestHandler> handlers, NetworkStats stats) {
+    public Listener(Sockets sockets, ListenerSettings settings, Supplier<RequestHandler> handlers, NetworkStats stats) {
+        this.sockets = sockets;
+        this.runtime = sockets.runtime();
+        this.warnings = new ClientWarnings(runtime);
         this.settings = settings;
         this.services.add(new Service(settings.port(), handlers));
         this.stats = stats;
-        this.loops =
-                new MultiThreadIoEventLoopGroup(settings.eventLoops(), new DefaultThreadFactory("client"), loop -> {
-                    MeteredIoHandler meter = new MeteredIoHandler(newIo().newHandler(loop));
-                    stats.loops.add(meter);
-                    return meter;
-                });
+        this.loops = sockets.newLoops(ThreadOptions.keepingJvm("client"), settings.eventLoops(), io -> {
+            MeteredIoHandler meter = new MeteredIoHandler(runtime, io);
+            stats.loops.add(meter);
+            return meter;
+        });
     }
 
     /**
@@ -152,7 +135,7 @@ public final class Listener implements AutoCloseable {
      * no port for the same clients without TLS.
      */
     public void listenWithTls(int port, ServerTls tls) {
-        tlsEntrance = new TlsAcceptor(port, tls, settings.eventLoops(), stats);
+        tlsEntrance = new TlsAcceptor(runtime, port, tls, settings.eventLoops(), stats);
     }
 
     /** Also serves the clients of the main port at a Unix socket. Must be called before {@link #bind}. */
@@ -172,63 +155,6 @@ public final class Listener implements AutoCloseable {
     /** Uses other keys, certificates and settings for new connections. */
     public void tls(ServerTls newTls) {
         Objects.requireNonNull(tlsEntrance, "no port with TLS").tls(newTls);
-    }
-
-    /** The name of the event mechanism in use, for INFO. */
-    public static String multiplexer() {
-        return Epoll.isAvailable() ? "epoll" : "nio";
-    }
-
-    /** The event mechanism of this platform, for new event loops. */
-    public static IoHandlerFactory newIo() {
-        return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    }
-
-    /** Prepares for {@link #bind(ServerBootstrap, String, int)}, with event loops made with {@link #newIo}. */
-    public static ServerBootstrap bootstrap(EventLoopGroup loops) {
-        return new ServerBootstrap()
-                .group(loops)
-                // With epoll, Netty would accept one connection in each round of a loop, however long the rounds are.
-                .option(
-                        ChannelOption.RECVBUF_ALLOCATOR,
-                        new ServerChannelRecvByteBufAllocator()
-                                .respectMaybeMoreData(false)
-                                .maxMessagesPerRead(MAX_ACCEPTS));
-    }
-
-    /**
-     * The addresses that need sockets of their own. Without epoll, Java can't keep the socket of {@code ::} from taking
-     * all IPv4 addresses too.
-     */
-    public static List<String> separate(List<String> addresses) {
-        return !Epoll.isAvailable() && addresses.contains("::") ? List.of("::") : addresses;
-    }
-
-    /** Listens on an address. As in Redis, and unlike Java's default, a wildcard covers only its own version of IP. */
-    public static ChannelFuture bind(ServerBootstrap bootstrap, InetSocketAddress local) {
-        boolean isIpv6 = local.getAddress() instanceof Inet6Address;
-        SocketProtocolFamily family = isIpv6 ? SocketProtocolFamily.INET6 : SocketProtocolFamily.INET;
-        ChannelFactory<ServerChannel> sockets = () -> Epoll.isAvailable()
-                ? new EpollServerSocketChannel(family)
-                : new NioServerSocketChannel(SelectorProvider.provider(), family);
-        ServerBootstrap own = bootstrap.clone().channelFactory(sockets);
-        if (isIpv6 && Epoll.isAvailable()) {
-            own.option(new IntegerUnixChannelOption("IPV6_V6ONLY", IPPROTO_IPV6, IPV6_V6ONLY), 1);
-        }
-        return own.bind(local);
-    }
-
-    /** As the other method, and waits for the result. */
-    public static Channel bind(ServerBootstrap bootstrap, String address, int port) throws IOException {
-        try {
-            return bind(bootstrap, new InetSocketAddress(address, port))
-                    .syncUninterruptibly()
-                    .channel();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) { // syncUninterruptibly throws the checked cause of a failed bind
-            throw new IOException("cannot listen on " + address + ":" + port + ": " + e.getMessage(), e);
-        }
     }
 
     /** Starts to accept connections on every address. */
@@ -255,14 +181,15 @@ public final class Listener implements AutoCloseable {
                             : channel -> accept(channel, service));
         }
         if (unixSocket != null) {
-            channels.add(unixSocket.bind(accepting(bootstrap(loops), this::accept)));
+            channels.add(unixSocket.bind(accepting(sockets.newServer(loops), this::accept)));
         }
     }
 
     private void bind(int port, Consumer<Channel> accept) throws IOException {
-        ServerBootstrap bootstrap = accepting(bootstrap(loops), accept).option(ChannelOption.SO_REUSEADDR, true);
-        for (String address : separate(settings.bindAddresses())) {
-            channels.add(bind(bootstrap, address, port));
+        ServerBootstrap bootstrap =
+                accepting(sockets.newServer(loops), accept).option(ChannelOption.SO_REUSEADDR, true);
+        for (String address : sockets.separate(settings.bindAddresses())) {
+            channels.add(sockets.listen(bootstrap, address, port));
         }
     }
 
@@ -282,7 +209,7 @@ public final class Listener implements AutoCloseable {
     private static void configure(ChannelConfig config) {
         config.setOption(ChannelOption.TCP_NODELAY, true);
         config.setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
-        config.setOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
+
         config.setOption(
                 ChannelOption.RECVBUF_ALLOCATOR,
                 new AdaptiveRecvByteBufAllocator(MIN_READ_BYTES, MIN_READ_BYTES, MAX_READ_BYTES).maxMessagesPerRead(1));
@@ -474,13 +401,17 @@ public final class Listener implements AutoCloseable {
         return settings;
     }
 
+    NodeRuntime runtime() {
+        return runtime;
+    }
+
     NetworkStats stats() {
         return stats;
     }
 
     private void stopAccepting() {
         isServing = false;
-        channels.forEach(channel -> channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS));
+        channels.forEach(channel -> runtime.awaitUninterruptibly(channel.close()::await, TimeUnit.SECONDS.toNanos(1)));
     }
 
     /**
@@ -502,7 +433,7 @@ public final class Listener implements AutoCloseable {
             pipe.drain();
         }
         try {
-            if (!closed.await(timeoutMs, TimeUnit.MILLISECONDS)) {
+            if (!runtime.await(closed::await, TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
                 log.warn("{} clients are cut off and may lack replies to requests that have run", closed.getCount());
             }
         } catch (InterruptedException e) {
@@ -515,7 +446,7 @@ public final class Listener implements AutoCloseable {
     public void close() {
         stopAccepting();
         connections.forEach(Connection::close);
-        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly(3, TimeUnit.SECONDS);
+        sockets.stop(loops, TimeUnit.SECONDS.toNanos(3));
         if (tlsEntrance != null) {
             tlsEntrance.close();
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.net;
 
+import dev.rondo.runtime.NodeRuntime;
 import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
@@ -11,6 +12,8 @@ import io.netty.channel.IoRegistration;
  * values.
  */
 final class MeteredIoHandler implements IoHandler, IoHandlerContext {
+
+    private final NodeRuntime runtime;
     private final IoHandler io;
     private IoHandlerContext loop;
     private long awakeSinceNs;
@@ -19,7 +22,8 @@ final class MeteredIoHandler implements IoHandler, IoHandlerContext {
     private long busyNs;
 
     @SuppressWarnings("NullAway.Init") // the loop is made after its handler
-    MeteredIoHandler(IoHandler io) {
+    MeteredIoHandler(NodeRuntime runtime, IoHandler io) {
+        this.runtime = runtime;
         this.io = io;
     }
 
@@ -36,18 +40,18 @@ final class MeteredIoHandler implements IoHandler, IoHandlerContext {
     @Override
     public void initialize() {
         io.initialize();
-        awakeSinceNs = System.nanoTime();
+        awakeSinceNs = runtime.nanoTime();
     }
 
     /** Waits for input and handles it. The loop runs its tasks between two calls. */
     @Override
     public int run(IoHandlerContext of) {
-        busyNs += System.nanoTime() - awakeSinceNs;
+        busyNs += runtime.nanoTime() - awakeSinceNs;
         rounds++;
         loop = of;
         activeNs = 0;
         int handled = io.run(this);
-        awakeSinceNs = System.nanoTime() - activeNs;
+        awakeSinceNs = runtime.nanoTime() - activeNs;
         return handled;
     }
 

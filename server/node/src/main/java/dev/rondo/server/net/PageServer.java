@@ -7,6 +7,7 @@ import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_TYPE;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -14,7 +15,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -27,7 +27,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -86,28 +85,32 @@ public final class PageServer implements AutoCloseable {
         }
     }
 
+    private final Sockets sockets;
     private final Map<String, Page> pages;
-    private final EventLoopGroup loop =
-            new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("monitoring", true), Listener.newIo());
+    private final EventLoopGroup loop;
     private final Map<Channel, InetAddress> connections = new LinkedHashMap<>(); // oldest first; confined to the loop
     private final LongAdder refused = new LongAdder();
-    private final RateLimitedWarning failures = new RateLimitedWarning(log, "Pages that could not be made");
+    private final RateLimitedWarning failures;
 
     /** Prepares the server. The keys of {@code pages} are paths. */
-    public PageServer(Map<String, Page> pages) {
+    public PageServer(Sockets sockets, Map<String, Page> pages) {
+        this.sockets = sockets;
+        NodeRuntime runtime = sockets.runtime();
+        this.loop = sockets.newLoops("monitoring", 1);
+        this.failures = new RateLimitedWarning(runtime, log, "Pages that could not be made");
         this.pages = new TreeMap<>(pages);
     }
 
     /** Accepts connections on every address. */
     public void open(List<String> addresses, int port) throws IOException {
-        ServerBootstrap bootstrap = Listener.bootstrap(loop).childHandler(new ChannelInitializer<>() {
+        ServerBootstrap bootstrap = sockets.newServer(loop).childHandler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
                 accept(channel);
             }
         });
-        for (String address : Listener.separate(addresses)) {
-            Listener.bind(bootstrap, address, port);
+        for (String address : sockets.separate(addresses)) {
+            sockets.listen(bootstrap, address, port);
         }
     }
 
@@ -242,6 +245,6 @@ public final class PageServer implements AutoCloseable {
 
     @Override
     public void close() {
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
+        sockets.stop(loop, TimeUnit.SECONDS.toNanos(2));
     }
 }

@@ -1,7 +1,8 @@
 package dev.rondo.server.net;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.net.tls.ClientTls;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -13,10 +14,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.redis.ArrayHeaderRedisMessage;
 import io.netty.handler.codec.redis.ArrayRedisMessage;
 import io.netty.handler.codec.redis.BulkStringHeaderRedisMessage;
@@ -33,7 +31,6 @@ import io.netty.handler.codec.redis.RedisMessage;
 import io.netty.handler.codec.redis.SimpleStringRedisMessage;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -72,21 +69,23 @@ public final class RespClient implements AutoCloseable {
     /** Size of the pieces in which arguments are sent. Pieces make progress visible. */
     private static final int PIECE_BYTES = 64 * 1024;
 
+    private final NodeRuntime runtime;
     private final EventLoopGroup group;
     private final Channel channel;
     private final Replies replies;
     private final int timeoutMs;
 
-    private RespClient(EventLoopGroup group, Channel channel, Replies replies, int timeoutMs) {
+    private RespClient(NodeRuntime runtime, EventLoopGroup group, Channel channel, Replies replies, int timeoutMs) {
+        this.runtime = runtime;
         this.group = group;
         this.channel = channel;
         this.replies = replies;
         this.timeoutMs = timeoutMs;
     }
 
-    /** Like {@link #connect(String, int, int, ClientTls)}, without TLS. */
-    public static RespClient connect(String host, int port, int timeoutMs) throws IOException {
-        return connect(host, port, timeoutMs, null);
+    /** Like {@link #connect(Sockets, String, int, int, ClientTls)}, without TLS. */
+    public static RespClient connect(Sockets sockets, String host, int port, int timeoutMs) throws IOException {
+        return connect(sockets, host, port, timeoutMs, null);
     }
 
     /**
@@ -97,13 +96,12 @@ public final class RespClient implements AutoCloseable {
      * @throws ConnectException if nothing listens there
      * @throws IOException if the host is unknown or does not answer in time
      */
-    public static RespClient connect(String host, int port, int timeoutMs, @Nullable ClientTls tls) throws IOException {
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("resp", true), NioIoHandler.newFactory());
+    public static RespClient connect(Sockets sockets, String host, int port, int timeoutMs, @Nullable ClientTls tls)
+            throws IOException {
+        NodeRuntime runtime = sockets.runtime();
+        EventLoopGroup group = sockets.newLoops("resp", 1);
         Replies replies = new Replies();
-        ChannelFuture opening = new Bootstrap()
-                .group(group)
-                .channel(NioSocketChannel.class)
+        ChannelFuture opening = sockets.newClient(group.next())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, timeoutMs)
                 .handler(new ChannelInitializer<>() {
                     @Override
@@ -115,9 +113,10 @@ public final class RespClient implements AutoCloseable {
                     }
                 })
                 .connect(host, port);
-        boolean over = opening.awaitUninterruptibly(timeoutMs); // limits the DNS lookup, too
+        // The timeout limits the DNS lookup too.
+        boolean over = runtime.awaitUninterruptibly(opening::await, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
         if (over && opening.isSuccess()) {
-            RespClient client = new RespClient(group, opening.channel(), replies, timeoutMs);
+            RespClient client = new RespClient(runtime, group, opening.channel(), replies, timeoutMs);
             client.awaitHandshake();
             return client;
         }
@@ -134,18 +133,19 @@ public final class RespClient implements AutoCloseable {
     }
 
     /** Connects through a channel that somebody else opens, such as the transport between nodes. */
-    public static RespClient connect(ChannelOpener opener, int timeoutMs) throws IOException {
-        EventLoopGroup group =
-                new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("resp", true), Listener.newIo());
+    public static RespClient connect(Sockets sockets, ChannelOpener opener, int timeoutMs) throws IOException {
+        NodeRuntime runtime = sockets.runtime();
+        EventLoopGroup group = sockets.newLoops("resp", 1);
         Future<Channel> opening = opener.open(group.next());
-        if (!opening.awaitUninterruptibly(timeoutMs) || !opening.isSuccess()) {
+        if (!runtime.awaitUninterruptibly(opening::await, TimeUnit.MILLISECONDS.toNanos(timeoutMs))
+                || !opening.isSuccess()) {
             group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
             throw new ConnectException(
                     opening.cause() == null ? "no answer" : opening.cause().getMessage());
         }
         Replies replies = new Replies();
         addCodec(opening.getNow(), replies);
-        return new RespClient(group, opening.getNow(), replies, timeoutMs);
+        return new RespClient(runtime, group, opening.getNow(), replies, timeoutMs);
     }
 
     private static void addCodec(Channel channel, Replies replies) {
@@ -170,7 +170,11 @@ public final class RespClient implements AutoCloseable {
     /** Without TLS there is no handshake to wait for. */
     private void awaitHandshake() throws IOException {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
-        if (tls != null && !tls.handshakeFuture().awaitUninterruptibly().isSuccess()) {
+        if (tls == null) {
+            return;
+        }
+        runtime.awaitUninterruptibly(tls.handshakeFuture()::await, Waits.FOREVER); // the handler has a timeout
+        if (!tls.handshakeFuture().isSuccess()) {
             close();
             Throwable cause = tls.handshakeFuture().cause();
             throw new ConnectException("no TLS connection to " + channel.remoteAddress() + ": "
@@ -231,7 +235,7 @@ public final class RespClient implements AutoCloseable {
         long unsent = unsentBytes();
         while (true) {
             try {
-                return reply.get(timeoutMs, TimeUnit.MILLISECONDS);
+                return runtime.get(reply, TimeUnit.MILLISECONDS.toNanos(timeoutMs));
             } catch (TimeoutException e) {
                 long before = unsent;
                 unsent = unsentBytes();
@@ -254,7 +258,7 @@ public final class RespClient implements AutoCloseable {
 
     @Override
     public void close() {
-        channel.close().awaitUninterruptibly(1, TimeUnit.SECONDS);
+        runtime.awaitUninterruptibly(channel.close()::await, TimeUnit.SECONDS.toNanos(1));
         group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 

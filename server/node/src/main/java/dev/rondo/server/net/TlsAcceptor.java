@@ -1,6 +1,7 @@
 package dev.rondo.server.net;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -42,10 +43,11 @@ final class TlsAcceptor implements AutoCloseable {
     private final int port;
     private final NetworkStats stats;
     private final ThreadPoolExecutor computing;
-    private final RateLimitedWarning failures = new RateLimitedWarning(log, "Failed TLS handshakes");
+    private final RateLimitedWarning failures;
     private volatile ServerTls tls;
 
-    TlsAcceptor(int port, ServerTls tls, int threads, NetworkStats stats) {
+    TlsAcceptor(NodeRuntime runtime, int port, ServerTls tls, int threads, NetworkStats stats) {
+        this.failures = new RateLimitedWarning(runtime, log, "Failed TLS handshakes");
         this.port = port;
         this.tls = tls;
         this.stats = stats;

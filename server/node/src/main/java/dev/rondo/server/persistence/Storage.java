@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
@@ -60,12 +61,12 @@ public final class Storage {
     }
 
     /** A load of all keys, which may be in progress. Any thread may ask. */
-    public static final class Load {
+    public final class Load {
         private final SnapshotLoader loader;
         private final CountedInput input;
         private final long totalBytes;
         private final long startedAtMs;
-        private final long startNs = System.nanoTime();
+        private final long startNs = runtime.nanoTime();
 
         Load(SnapshotLoader loader, CountedInput input, long totalBytes, long startedAtMs) {
             this.loader = loader;
@@ -90,7 +91,7 @@ public final class Storage {
 
         /** Seconds that the rest will probably take. */
         public long secondsLeft() {
-            double perByte = (System.nanoTime() - startNs) / 1e9 / Math.max(1, loadedBytes());
+            double perByte = (runtime.nanoTime() - startNs) / 1e9 / Math.max(1, loadedBytes());
             return Math.round(perByte * (totalBytes - loadedBytes()));
         }
 
@@ -124,6 +125,7 @@ public final class Storage {
 
     private static final Logger log = LoggerFactory.getLogger(Storage.class);
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final Path folder;
     private final Databases databases;
@@ -143,12 +145,13 @@ public final class Storage {
      */
     public Storage(
             Config config, Path folder, Databases databases, SnapshotSource source, Consumer<Boolean> backpressure) {
+        this.runtime = databases.runtime();
         this.config = config;
         this.folder = folder;
         this.databases = databases;
         this.writer = new SnapshotWriter(config, databases, source);
         this.snapshots = new Snapshots(config, folder, databases, source, writer);
-        this.aof = new Aof(config, folder, writer, backpressure);
+        this.aof = new Aof(runtime, config, folder, writer, backpressure);
     }
 
     public Snapshots snapshots() {
@@ -294,7 +297,7 @@ public final class Storage {
 
     /** Returns the offset at which the snapshot ends. Only the file of an old AOF goes on after it. */
     private long loadSnapshot(Path path, LoadedContent content, long nowMs) throws StartException, IOException {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         FileFormat.SNAPSHOT.checkVersion(path);
         SnapshotLoader loader = new SnapshotLoader(databases, !path.equals(snapshotFile()), nowMs).quarantiningIn(path);
         long end;
@@ -329,12 +332,12 @@ public final class Storage {
         }
     }
 
-    private static String seconds(long startNs) {
-        return String.format(Locale.ROOT, "%.2f", (System.nanoTime() - startNs) / 1e9);
+    private String seconds(long startNs) {
+        return String.format(Locale.ROOT, "%.2f", (runtime.nanoTime() - startNs) / 1e9);
     }
 
     private void loadLog(LoadedContent content, long nowMs) throws StartException, IOException {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         Path base = aof.base();
         if (base != null) {
             long begin = AofReader.beginsWithSnapshot(base) ? loadSnapshot(base, content, nowMs) : 0;

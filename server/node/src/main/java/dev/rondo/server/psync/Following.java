@@ -1,6 +1,7 @@
 package dev.rondo.server.psync;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
@@ -47,20 +48,25 @@ public final class Following implements AutoCloseable {
         @Nullable ClientTls tls() throws IOException;
     }
 
+    private final NodeRuntime runtime;
     private final NodeParts parts;
     private final Host host;
     private final ReplicaFeed feed;
     private final Path snapshotFile;
     private final boolean isInGroup;
-    private final RateLimitedWarning failures = new RateLimitedWarning(log, "The link to the source has failed");
+    private final RateLimitedWarning failures;
     private volatile @Nullable SourceSession session; // changed under the monitor of this
     private volatile String lastFailure = "";
-    private volatile long heardAtNs = System.nanoTime();
-    private long nextAttemptNs = System.nanoTime(); // guarded by this
+    private volatile long heardAtNs;
+    private long nextAttemptNs; // guarded by this
     private boolean isClosed; // guarded by this
 
     /** @param folder the data folder of the node */
     public Following(NodeParts parts, Host host, ReplicaFeed feed, Path folder) {
+        this.runtime = parts.runtime();
+        this.failures = new RateLimitedWarning(runtime, log, "The link to the source has failed");
+        this.heardAtNs = runtime.nanoTime();
+        this.nextAttemptNs = runtime.nanoTime();
         this.parts = parts;
         this.host = host;
         this.feed = feed;
@@ -124,7 +130,7 @@ public final class Following implements AutoCloseable {
             parts.config().correct(Config.REPLICA_OF, next == null ? "" : next.host() + " " + next.port());
         }
         lastFailure = "";
-        heardAtNs = System.nanoTime();
+        heardAtNs = runtime.nanoTime();
         cancelSession();
     }
 
@@ -158,8 +164,8 @@ public final class Following implements AutoCloseable {
         }
         long term = host.term();
         Source source = term == 0 || isClosed ? null : source();
-        if (source != null && source.stage() != Source.Stage.HALTED && System.nanoTime() - nextAttemptNs >= 0) {
-            nextAttemptNs = System.nanoTime() + RETRY_NS;
+        if (source != null && source.stage() != Source.Stage.HALTED && runtime.nanoTime() - nextAttemptNs >= 0) {
+            nextAttemptNs = runtime.nanoTime() + RETRY_NS;
             SourceSession next = new SourceSession(this, parts, source, term);
             session = next;
             next.start();
@@ -171,7 +177,7 @@ public final class Following implements AutoCloseable {
         if (present != null) {
             present.cancel();
         }
-        nextAttemptNs = System.nanoTime();
+        nextAttemptNs = runtime.nanoTime();
         return present;
     }
 
@@ -194,7 +200,7 @@ public final class Following implements AutoCloseable {
     }
 
     void heard() {
-        heardAtNs = System.nanoTime();
+        heardAtNs = runtime.nanoTime();
     }
 
     void linkFailed(Source source, @Nullable String reason) {
@@ -208,12 +214,8 @@ public final class Following implements AutoCloseable {
             isClosed = true;
         }
         SourceSession last = cancelSession();
-        try {
-            if (last != null) {
-                last.awaitEnd();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        if (last != null) {
+            last.awaitEnd();
         }
     }
 
@@ -249,7 +251,7 @@ public final class Following implements AutoCloseable {
         }
         boolean isUp = state == SourceSession.State.CONNECTED;
         boolean isHalted = source.stage() == Source.Stage.HALTED;
-        long silentSeconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - heardAtNs);
+        long silentSeconds = TimeUnit.NANOSECONDS.toSeconds(runtime.nanoTime() - heardAtNs);
         long offset = Math.max(0, source.position().offset());
         text.field("role", "slave")
                 .field("master_host", source.host())

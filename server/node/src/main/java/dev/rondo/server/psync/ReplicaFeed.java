@@ -1,6 +1,7 @@
 package dev.rondo.server.psync;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.node.SnapshotSessions;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
@@ -49,23 +50,27 @@ public final class ReplicaFeed {
 
     private record Refusal(String reason, long atNs) {}
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final Databases databases;
     private final LongSupplier term;
     private final StreamEncoder encoder;
     private final Supplier<String> replicationId;
-    private final RateLimitedWarning drops = new RateLimitedWarning(log, "Redis replicas disconnected");
+    private final RateLimitedWarning drops;
     private final Map<Connection, Replica> known = new ConcurrentHashMap<>(); // since their first REPLCONF
     private final List<Replica> attached = new CopyOnWriteArrayList<>(); // since the moment of their snapshot
     private final Map<Dialect, Refusal> refusals = new ConcurrentHashMap<>();
     private long offset;
-    private long pingedAtNs = System.nanoTime();
+    private long pingedAtNs;
 
     /**
      * @param term returns the term in which this node is the primary; 0 if it is not
      * @param replicationId only a name, since no replica can continue a stream
      */
     public ReplicaFeed(Config config, Databases databases, LongSupplier term, Supplier<String> replicationId) {
+        this.runtime = databases.runtime();
+        this.drops = new RateLimitedWarning(runtime, log, "Redis replicas disconnected");
+        this.pingedAtNs = runtime.nanoTime();
         this.config = config;
         this.databases = databases;
         this.term = term;
@@ -112,7 +117,7 @@ public final class ReplicaFeed {
             throw new CommandException("ERR PSYNC must follow REPLCONF capa eof, once for each connection");
         }
         Refusal refusal = refusals.get(replica.dialect);
-        if (refusal != null && System.nanoTime() - refusal.atNs < REFUSAL_NS) {
+        if (refusal != null && runtime.nanoTime() - refusal.atNs < REFUSAL_NS) {
             throw new CommandException("NOMASTERLINK No full sync is possible: " + refusal.reason);
         }
         snapshots.sendSnapshot(call, replica);
@@ -124,7 +129,7 @@ public final class ReplicaFeed {
     public synchronized void acknowledged(Client client, long appliedOffset) {
         Replica replica = replicaOf(client);
         replica.appliedOffset = appliedOffset;
-        replica.heardAtNs = System.nanoTime();
+        replica.heardAtNs = runtime.nanoTime();
         List<byte[]> waiting = replica.waiting;
         if (waiting != null) {
             replica.waiting = null;
@@ -190,7 +195,7 @@ public final class ReplicaFeed {
 
     /** Called ten times a second. Sends pings, and drops the replicas that are silent or have another primary. */
     public synchronized void tick() {
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         for (Replica replica : attached) {
             if (replica.syncTerm != term.getAsLong()) {
                 replica.drop("this node is no longer the primary");
@@ -229,7 +234,7 @@ public final class ReplicaFeed {
         private long syncTerm;
         private long snapshotOffset;
         private long appliedOffset;
-        private long heardAtNs = System.nanoTime();
+        private long heardAtNs = runtime.nanoTime();
         private @Nullable List<byte[]> waiting = new ArrayList<>(); // for the end of the full sync; null afterwards
         private long waitingBytes;
 
@@ -263,7 +268,7 @@ public final class ReplicaFeed {
         @Override
         public void refuse(String reason) {
             synchronized (ReplicaFeed.this) {
-                refusals.put(dialect, new Refusal(reason, System.nanoTime()));
+                refusals.put(dialect, new Refusal(reason, runtime.nanoTime()));
                 drop(config.get(Config.HIDE_USER_DATA) ? "it can't load one of the keys" : reason);
             }
         }
@@ -295,7 +300,7 @@ public final class ReplicaFeed {
         }
 
         long lagSeconds() {
-            return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - heardAtNs);
+            return TimeUnit.NANOSECONDS.toSeconds(runtime.nanoTime() - heardAtNs);
         }
 
         ReplicaStatus status() {

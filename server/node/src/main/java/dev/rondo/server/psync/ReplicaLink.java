@@ -1,5 +1,6 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -38,6 +39,7 @@ public final class ReplicaLink implements AutoCloseable {
     private static final long MAX_TRANSACTION_BYTES = Math.min(
             RequestDecoder.DEFAULT_MAX_REQUEST_BYTES, Runtime.getRuntime().maxMemory() / 4);
 
+    private final NodeRuntime runtime;
     private final Socket socket = new Socket();
     private final Semaphore ackRequests = new Semaphore(0);
     private SourceReader in = new SourceReader(InputStream.nullInputStream(), 0);
@@ -45,6 +47,10 @@ public final class ReplicaLink implements AutoCloseable {
     private StreamPosition position = StreamPosition.NONE;
     private boolean isAckDue;
     private volatile long appliedOffset;
+
+    public ReplicaLink(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
 
     /**
      * Connects and logs in.
@@ -150,16 +156,14 @@ public final class ReplicaLink implements AutoCloseable {
 
     /** The source drops a silent replica, also while the replica loads the snapshot. */
     private void startAcks() {
-        Thread thread = new Thread(this::sendAcks, "replica-acks");
-        thread.setDaemon(true);
-        thread.start();
+        runtime.spawn("replica-acks", this::sendAcks);
     }
 
     private void sendAcks() {
         try {
             while (!socket.isClosed()) {
                 send("REPLCONF", "ACK", Long.toString(appliedOffset));
-                if (ackRequests.tryAcquire(ACK_PERIOD_MS, TimeUnit.MILLISECONDS)) {
+                if (runtime.await(ackRequests::tryAcquire, TimeUnit.MILLISECONDS.toNanos(ACK_PERIOD_MS))) {
                     ackRequests.drainPermits();
                 }
             }

@@ -2,6 +2,7 @@ package dev.rondo.server.psync;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -17,8 +18,8 @@ import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 final class SourceApplier {
     private static final long WAIT_MS = 5;
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final Databases databases;
     private final Following following;
@@ -40,6 +42,7 @@ final class SourceApplier {
     private @Nullable String failure; // of the present unit
 
     SourceApplier(Node node, Following following, Source source, BooleanSupplier isCancelled) {
+        this.runtime = node.runtime();
         this.node = node;
         this.databases = node.databases();
         this.following = following;
@@ -49,7 +52,7 @@ final class SourceApplier {
                 databases,
                 node.commitMode().path(),
                 node.commandStats().borrowShard(),
-                new SplittableRandom(),
+                runtime.newRandom(),
                 node.events());
     }
 
@@ -107,7 +110,7 @@ final class SourceApplier {
         failure = null;
         try {
             while (isHeldBack() && !isCancelled.getAsBoolean()) {
-                Thread.sleep(WAIT_MS);
+                runtime.sleep(TimeUnit.MILLISECONDS.toNanos(WAIT_MS));
             }
             node.scripts().betweenScripts(() -> commit(commands, next));
         } catch (InterruptedException e) {

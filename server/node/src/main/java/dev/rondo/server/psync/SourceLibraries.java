@@ -1,5 +1,6 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.dispatch.LibraryChanges;
 import dev.rondo.server.dispatch.NodeParts;
@@ -17,9 +18,12 @@ import java.util.concurrent.atomic.AtomicReference;
  * confirmed before the position advances, and may be repeated after a failover. The methods block.
  */
 final class SourceLibraries {
+
+    private final NodeRuntime runtime;
     private final NodeParts parts;
 
     SourceLibraries(NodeParts parts) {
+        this.runtime = parts.runtime();
         this.parts = parts;
     }
 
@@ -85,7 +89,7 @@ final class SourceLibraries {
         } catch (ScriptException e) {
             throw new UnfollowableException("a function library of the source can't be loaded: " + e.getMessage());
         }
-        String error = confirmation.join().join();
+        String error = runtime.join(runtime.join(confirmation));
         if (!error.isEmpty()) {
             throw new IOException(error);
         }

@@ -1,9 +1,11 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.NodeParts;
-import dev.rondo.server.jvm.Guard;
 import java.io.IOException;
 import java.net.UnknownHostException;
 import java.nio.file.Files;
@@ -11,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,27 +34,29 @@ final class SourceSession {
         CONNECTED
     }
 
+    private final NodeRuntime runtime;
     private final Following owner;
     private final NodeParts parts;
     private final Source start;
     private final long term;
     private final SourceLibraries libraries;
-    private final ReplicaLink link = new ReplicaLink();
-    private final Thread thread = new Thread(this::run, "replicaof");
+    private final ReplicaLink link;
+    private volatile @Nullable Worker worker;
     private volatile State state = State.CONNECTING;
     private volatile boolean isCancelled;
 
     SourceSession(Following owner, NodeParts parts, Source start, long term) {
+        this.runtime = parts.runtime();
+        this.link = new ReplicaLink(runtime);
         this.owner = owner;
         this.parts = parts;
         this.start = start;
         this.term = term;
         this.libraries = new SourceLibraries(parts);
-        thread.setDaemon(true);
     }
 
     void start() {
-        thread.start();
+        worker = runtime.spawn("replicaof", this::run);
     }
 
     State state() {
@@ -58,7 +64,8 @@ final class SourceSession {
     }
 
     boolean isAlive() {
-        return thread.isAlive();
+        Worker running = worker;
+        return running != null && running.isAlive();
     }
 
     boolean isObsolete() {
@@ -70,8 +77,11 @@ final class SourceSession {
         link.close();
     }
 
-    void awaitEnd() throws InterruptedException {
-        thread.join(MAX_END_MS);
+    void awaitEnd() {
+        Worker running = worker;
+        if (running != null) {
+            running.awaitEnd(TimeUnit.MILLISECONDS.toNanos(MAX_END_MS));
+        }
     }
 
     private void run() {

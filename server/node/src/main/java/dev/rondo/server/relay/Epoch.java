@@ -2,6 +2,7 @@ package dev.rondo.server.relay;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.net.ClientPipe;
 import dev.rondo.server.net.Connection;
@@ -37,23 +38,28 @@ final class Epoch {
     /** A client is cut off if it has not taken its replies so long after the last request has ended. */
     private static final long LAST_REPLIES_MS = 30_000;
 
+    private final NodeRuntime runtime;
     final @Nullable Member primary;
 
     /** The Raft term if this node is the primary; otherwise 0. */
     final long ownTerm;
 
-    final long beganAtNs = System.nanoTime();
+    final long beganAtNs;
 
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final Map<ClientPipe, NodeId> pipes = new ConcurrentHashMap<>();
     private final Semaphore dials = new Semaphore(MAX_DIALS);
-    private volatile long nextDialAtNs = beganAtNs;
-    private volatile long dialsFailUntilNs = beganAtNs;
+    private volatile long nextDialAtNs;
+    private volatile long dialsFailUntilNs;
     private volatile String dialFailure = "it does not answer";
     private volatile boolean takesRequests = true;
     private boolean hasEnded;
 
-    Epoch(@Nullable Member primary, long ownTerm) {
+    Epoch(NodeRuntime runtime, @Nullable Member primary, long ownTerm) {
+        this.runtime = runtime;
+        this.beganAtNs = runtime.nanoTime();
+        this.nextDialAtNs = beganAtNs;
+        this.dialsFailUntilNs = beganAtNs;
         this.primary = primary;
         this.ownTerm = ownTerm;
     }
@@ -89,13 +95,13 @@ final class Epoch {
 
     /** Whether a client may call the primary now. If so, {@link #endDial} must follow. */
     boolean tryDial() {
-        return System.nanoTime() - nextDialAtNs >= 0 && dials.tryAcquire();
+        return runtime.nanoTime() - nextDialAtNs >= 0 && dials.tryAcquire();
     }
 
     void endDial(@Nullable Throwable failure) {
         if (failure instanceof IOException) {
             dialFailure = String.valueOf(failure.getMessage());
-            nextDialAtNs = System.nanoTime() + DIAL_PAUSE_NS;
+            nextDialAtNs = runtime.nanoTime() + DIAL_PAUSE_NS;
             dialsFailUntilNs = nextDialAtNs + DIAL_FAILURE_NS;
         } else if (failure == null) {
             dialsFailUntilNs = beganAtNs;
@@ -105,7 +111,7 @@ final class Epoch {
 
     /** Whether the last call of the primary has failed, and is recent. */
     boolean areDialsFailing() {
-        return System.nanoTime() - dialsFailUntilNs < 0;
+        return runtime.nanoTime() - dialsFailUntilNs < 0;
     }
 
     /** Why the last call of the primary has failed. */

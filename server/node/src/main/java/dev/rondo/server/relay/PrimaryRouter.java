@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
@@ -32,18 +33,22 @@ public final class PrimaryRouter {
     /** With a shorter time, a client that does not read could make a switch fail. */
     private static final long MIN_DRAIN_MS = Epoch.SLOW_READERS_MS + 1000;
 
+    private final NodeRuntime runtime;
     private final Group group;
     private final Transport transport;
     private final Config config;
     private final Timer timer;
-    private final RateLimitedWarning refusals = new RateLimitedWarning(log, "Clients refused for lack of a primary");
-    private volatile Epoch epoch = new Epoch(null, 0);
+    private final RateLimitedWarning refusals;
+    private volatile Epoch epoch;
     private volatile boolean isSwitching;
 
     /** Completes when all past epochs have their last replies. Guarded by this. */
     private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
 
-    public PrimaryRouter(Group group, Transport transport, Config config, Timer timer) {
+    public PrimaryRouter(NodeRuntime runtime, Group group, Transport transport, Config config, Timer timer) {
+        this.runtime = runtime;
+        this.refusals = new RateLimitedWarning(runtime, log, "Clients refused for lack of a primary");
+        this.epoch = new Epoch(runtime, null, 0);
         this.group = group;
         this.transport = transport;
         this.config = config;
@@ -59,7 +64,8 @@ public final class PrimaryRouter {
             @Override
             public CompletableFuture<?> begin() {
                 long timeoutMs = TimeUnit.SECONDS.toMillis(config.get(Config.SHUTDOWN_TIMEOUT));
-                return switching(true).orTimeout(Math.max(MIN_DRAIN_MS, timeoutMs), TimeUnit.MILLISECONDS);
+                return runtime.orTimeout(
+                        switching(true), TimeUnit.MILLISECONDS.toNanos(Math.max(MIN_DRAIN_MS, timeoutMs)));
             }
 
             @Override
@@ -107,7 +113,7 @@ public final class PrimaryRouter {
         if (ownTerm == old.ownTerm && Objects.equals(identity(primary), identity(old.primary))) {
             return;
         }
-        epoch = new Epoch(primary, ownTerm);
+        epoch = new Epoch(runtime, primary, ownTerm);
         drained = CompletableFuture.allOf(drained, old.end(timer));
     }
 
@@ -154,7 +160,7 @@ public final class PrimaryRouter {
 
     /** Whether a client has waited long enough. Nobody waits at a node that has long been without a quorum. */
     boolean isWaitOver(Epoch of, long waitsSinceNs) {
-        long overNs = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(config.get(Config.PRIMARY_WAIT_TIMEOUT_MS));
+        long overNs = runtime.nanoTime() - TimeUnit.MILLISECONDS.toNanos(config.get(Config.PRIMARY_WAIT_TIMEOUT_MS));
         return overNs - waitsSinceNs > 0 || of.primary == null && overNs - of.beganAtNs > 0 && !group.hasQuorum();
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.server.relay;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.ClientPipe;
 import dev.rondo.server.net.Connection;
@@ -28,12 +29,18 @@ final class PrimaryWait {
     private final Connection connection;
     private final byte[][] request;
     private final Predicate<Epoch> attach;
-    private final long sinceNs = System.nanoTime();
+    private final long sinceNs;
     private @Nullable Epoch dialing;
     private boolean isOver;
 
     /** @param attach makes this node answer the connection; returns false if the epoch has ended */
-    PrimaryWait(PrimaryRouter router, Connection connection, byte[][] request, Predicate<Epoch> attach) {
+    PrimaryWait(
+            NodeRuntime runtime,
+            PrimaryRouter router,
+            Connection connection,
+            byte[][] request,
+            Predicate<Epoch> attach) {
+        this.sinceNs = runtime.nanoTime();
         this.router = router;
         this.connection = connection;
         this.request = request;

@@ -1,5 +1,6 @@
 package dev.rondo.server.relay;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One instance serves one event loop.
  */
 final class RelayHandler implements RequestHandler {
+
+    private final NodeRuntime runtime;
     private final PrimaryRouter router;
     private final CommandTable commands;
     private final Dispatcher dispatcher;
@@ -38,6 +41,7 @@ final class RelayHandler implements RequestHandler {
     private final IdentityHashMap<Connection, Epoch> epochs = new IdentityHashMap<>();
 
     RelayHandler(PrimaryRouter router, Node node) {
+        this.runtime = node.runtime();
         this.router = router;
         this.commands = node.commands();
         this.dispatcher = new Dispatcher(node);
@@ -80,7 +84,7 @@ final class RelayHandler implements RequestHandler {
         } else if (connection.origin() != null) { // a client is never relayed twice
             connection.dismiss();
         } else {
-            new PrimaryWait(router, connection, arguments, epoch -> attach(connection, epoch)).begin();
+            new PrimaryWait(runtime, router, connection, arguments, epoch -> attach(connection, epoch)).begin();
         }
     }
 

@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
@@ -51,7 +52,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -72,6 +72,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         void publishedToShard(int slot, byte[] channel, byte[] message);
     }
 
+    private final NodeRuntime runtime;
     private final ReplicationSettings settings;
     private final Identity self;
     private final Keyspace keyspace;
@@ -112,6 +113,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
             EffectApplier applier,
             ReplicationListener listener,
             MessageSink messages) {
+        this.runtime = settings.runtime();
         this.settings = settings;
         this.self = new Identity(self, firstStreamId);
         this.keyspace = keyspace;
@@ -128,7 +130,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 new Streams(settings.streams(), bus, firstStreamId, limitBytes, this::announceAway, this::broken);
         this.requests = new SyncRequester(settings, states, streams, firstStreamId);
         HandoverReceiver takeovers = new HandoverReceiver(
-                settings.nanoTime(), this.self, states, bus, streams, inSyncReplicas, listener, table);
+                settings.runtime()::nanoTime, this.self, states, bus, streams, inSyncReplicas, listener, table);
         this.sync = new SyncLoop(
                 settings,
                 keyspace,
@@ -141,10 +143,10 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 listener,
                 table,
                 this::requiresConfirmation);
-        this.refusedSyncs = new RefusedSyncs(keyspace.memory(), this::isRefill, settings.nanoTime());
+        this.refusedSyncs = new RefusedSyncs(keyspace.memory(), this::isRefill, settings.runtime()::nanoTime);
         this.replicaApplier = new ReplicaApplier(
                 states.keyspace().types(),
-                settings.nanoTime(),
+                settings.runtime()::nanoTime,
                 keysOf,
                 applier,
                 streams,
@@ -164,7 +166,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 sync,
                 listener,
                 messages);
-        this.replicasOfAll = new MinReplicas(keyspace, inSyncReplicas, settings.nanoTime());
+        this.replicasOfAll = new MinReplicas(keyspace, inSyncReplicas, settings.runtime()::nanoTime);
         sync.start();
     }
 
@@ -417,7 +419,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     public void promote(Slot slot, long epoch) {
         states.of(slot)
                 .serveNewBranch(
-                        new Term(epoch, self), isAlone(), settings.nanoTime().getAsLong());
+                        new Term(epoch, self), isAlone(), settings.runtime().nanoTime());
         journal.completed(slot);
     }
 
@@ -493,12 +495,12 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /** Waits until every peer has applied everything appended so far, but at most {@code timeoutMs}. */
     public void drain(long timeoutMs) {
-        long deadlineNs = System.nanoTime() + timeoutMs * 1_000_000L;
+        long deadlineNs = runtime.nanoTime() + timeoutMs * 1_000_000L;
         for (PeerStream stream : streams.open().values()) {
             long end = stream.end();
             stream.hurry();
-            while (stream.acknowledged() < end && !stream.isClosed() && System.nanoTime() < deadlineNs) {
-                LockSupport.parkNanos(1_000_000L);
+            while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() < deadlineNs) {
+                runtime.pause(1_000_000L);
             }
         }
     }

@@ -2,6 +2,8 @@ package dev.rondo.server.replication;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.Copies;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.merge.MergeReceiver;
@@ -69,11 +71,12 @@ final class ReplicationReceiver implements AutoCloseable {
             SyncLoop sync,
             ReplicationListener listener,
             Replication.MessageSink messages) {
+        NodeRuntime runtime = settings.runtime();
         this.states = states;
         this.bus = bus;
         this.replicaApplier = replicaApplier;
         this.waiting = new DeferredRecords(settings, states, replicaApplier, this::acknowledgeSoon);
-        this.threads = new ParallelApplier(settings.applyThreads(), this::apply);
+        this.threads = new ParallelApplier(runtime, settings.applyThreads(), this::apply);
         this.merges = merges;
         this.takeovers = takeovers;
         this.sync = sync;
@@ -157,7 +160,7 @@ final class ReplicationReceiver implements AutoCloseable {
         // message may still have been on its way.
         readers.keySet()
                 .removeIf(peer -> !peers.containsKey(peer) || !Objects.equals(peers.get(peer), reachable.get(peer)));
-        reachable = Map.copyOf(peers);
+        reachable = Copies.mapOf(peers);
     }
 
     /** Refuses a stream from an unknown incarnation of a node. The node tries again. */

@@ -3,7 +3,9 @@ package dev.rondo.server.replication;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.ReplicationProtos.MergeAnswer;
@@ -18,7 +20,6 @@ import dev.rondo.server.replication.replica.SyncRequester;
 import dev.rondo.server.replication.state.ReplicationListener;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotStates;
-import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.Streams;
 import dev.rondo.server.replication.verify.DigestScan;
@@ -30,7 +31,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -75,7 +75,7 @@ final class SyncLoop implements AutoCloseable {
     final HandoverSender handovers;
     final MergeSender merges;
     private long reopenedAtNs;
-    private volatile @Nullable Runnable wake;
+    private volatile @Nullable Worker worker;
     private volatile boolean closed;
 
     SyncLoop(
@@ -101,12 +101,14 @@ final class SyncLoop implements AutoCloseable {
                 new HandoverSender(settings, inSyncReplicas, streams, states, takeovers, listener, self, table);
         this.fullSyncs = new FullSyncSender(settings, inSyncReplicas, states, this::followed, handovers::isWaitedFor);
         this.merges = new MergeSender(settings, streams, fullSyncs, states, requiresConfirmation);
-        this.reopenedAtNs = settings.nanoTime().getAsLong();
+        this.reopenedAtNs = settings.runtime().nanoTime();
     }
 
     /** Starts the loop. */
     void start() {
-        wake = settings.streams().loops().start("slot-sync", new Worker());
+        Worker started = settings.runtime().start("slot-sync", new Steps());
+        worker = started;
+        started.wake(); // tasks may have come meanwhile
     }
 
     private void submit(Runnable task) {
@@ -115,9 +117,9 @@ final class SyncLoop implements AutoCloseable {
     }
 
     private void wake() {
-        Runnable waker = wake;
-        if (waker != null) {
-            waker.run();
+        Worker started = worker;
+        if (started != null) {
+            started.wake();
         }
     }
 
@@ -220,7 +222,7 @@ final class SyncLoop implements AutoCloseable {
 
     // ---- the loop ----
 
-    private final class Worker implements Loops.Loop {
+    private final class Steps implements Agent {
 
         private final BooleanSupplier[] parts = {
             SyncLoop.this::reopenStreams,
@@ -233,12 +235,18 @@ final class SyncLoop implements AutoCloseable {
         };
 
         @Override
-        public boolean step() {
+        public long step() {
+            if (closed) {
+                return END;
+            }
             boolean progress = false;
             for (BooleanSupplier each : parts) {
                 progress |= part(each);
             }
-            return progress;
+            if (progress || !tasks.isEmpty()) {
+                return 0;
+            }
+            return isIdle() ? IDLE_PARK_NS : POLL_NS;
         }
 
         /**
@@ -253,18 +261,6 @@ final class SyncLoop implements AutoCloseable {
                 return false;
             }
         }
-
-        @Override
-        public void await() {
-            if (tasks.isEmpty()) {
-                LockSupport.parkNanos(isIdle() ? IDLE_PARK_NS : POLL_NS);
-            }
-        }
-
-        @Override
-        public boolean isOver() {
-            return closed;
-        }
     }
 
     private boolean isIdle() {
@@ -272,7 +268,7 @@ final class SyncLoop implements AutoCloseable {
     }
 
     private boolean reopenStreams() {
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         if (nowNs - reopenedAtNs > REOPEN_NS) {
             reopenedAtNs = nowNs;
             streams.openMissing();

@@ -1,5 +1,6 @@
 package dev.rondo.server.scripting;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -64,6 +65,7 @@ public final class FunctionLibraries {
 
     private static final int VERSION_COUNTER_BITS = 16;
 
+    private final NodeRuntime runtime;
     private final LongSupplier nowMs;
     private volatile Consumer<LibraryAnnouncement> announcement = announced -> {};
     /** The latest change of each name. Changes, and reads by other threads, hold its lock. */
@@ -79,7 +81,8 @@ public final class FunctionLibraries {
     private long knownBytes;
     private volatile long memoryBytes;
 
-    public FunctionLibraries(LongSupplier nowMs) {
+    public FunctionLibraries(NodeRuntime runtime, LongSupplier nowMs) {
+        this.runtime = runtime;
         this.nowMs = nowMs;
     }
 
@@ -353,7 +356,7 @@ public final class FunctionLibraries {
 
     private Interpreter interpreter() {
         if (interpreter == null) {
-            interpreter = Interpreter.forFunctions();
+            interpreter = Interpreter.forFunctions(runtime);
         }
         return interpreter;
     }

@@ -16,6 +16,7 @@ import dev.rondo.lua.VirtualMachine;
 import dev.rondo.lua.library.MathLibrary;
 import dev.rondo.lua.library.StringLibrary;
 import dev.rondo.lua.library.TableLibrary;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -39,9 +40,10 @@ public final class Interpreter {
     private static final String FUNCTION = "@user_function";
     private static final double NS_PER_S = 1e9;
 
+    private final NodeRuntime runtime;
     private final VirtualMachine machine;
     private final LuaTable globals = new LuaTable();
-    private final RedisLibrary redis = new RedisLibrary();
+    private final RedisLibrary redis;
     private final FunctionRegistration registration = new FunctionRegistration();
     private final LibraryGlobals libraryGlobals;
     private final ScriptMemory memory;
@@ -56,7 +58,9 @@ public final class Interpreter {
     private long loadingSinceNs;
     private long maxLoadingNs;
 
-    private Interpreter(long maxBytes, boolean hasLibraries) {
+    private Interpreter(NodeRuntime runtime, long maxBytes, boolean hasLibraries) {
+        this.runtime = runtime;
+        this.redis = new RedisLibrary(runtime);
         LuaTable strings = StringLibrary.module().readOnly(true);
         LuaTable stringMetatable = new LuaTable();
         stringMetatable.put("__index", strings);
@@ -93,25 +97,25 @@ public final class Interpreter {
         globals.put(
                 "os",
                 new Module(1)
-                        .function("clock", call -> Arguments.results(System.nanoTime() / NS_PER_S))
+                        .function("clock", call -> Arguments.results(runtime.nanoTime() / NS_PER_S))
                         .table()
                         .readOnly(true));
         globals.put("_G", globals);
     }
 
     /** Creates an interpreter for scripts. */
-    public static Interpreter forScripts() {
-        return forScripts(ScriptMemory.MAX_TOGETHER);
+    public static Interpreter forScripts(NodeRuntime runtime) {
+        return forScripts(runtime, ScriptMemory.MAX_TOGETHER);
     }
 
     /** Creates an interpreter for scripts that may use {@code maxBytes} bytes. */
-    static Interpreter forScripts(long maxBytes) {
-        return new Interpreter(maxBytes, false);
+    static Interpreter forScripts(NodeRuntime runtime, long maxBytes) {
+        return new Interpreter(runtime, maxBytes, false);
     }
 
     /** Creates an interpreter for function libraries. */
-    static Interpreter forFunctions() {
-        return new Interpreter(ScriptMemory.MAX_TOGETHER, true);
+    static Interpreter forFunctions(NodeRuntime runtime) {
+        return new Interpreter(runtime, ScriptMemory.MAX_TOGETHER, true);
     }
 
     /** Whether the last script took few steps, such as some thousand loop iterations. */
@@ -136,10 +140,10 @@ public final class Interpreter {
     /** Checks whether the current script must end or move. Scripts can't catch this, except for the lack of memory. */
     private void look(boolean canMove, long wantedBytes) {
         hasLooked = true;
-        if (canMove && System.nanoTime() - beganAtNs > maxInlineNs) {
+        if (canMove && runtime.nanoTime() - beganAtNs > maxInlineNs) {
             throw new MoveException();
         }
-        if (isLoading && System.nanoTime() - loadingSinceNs > maxLoadingNs) {
+        if (isLoading && runtime.nanoTime() - loadingSinceNs > maxLoadingNs) {
             throw ending("ERR FUNCTION LOAD timeout");
         }
         if (host != null && host.isKilled()) {
@@ -194,7 +198,7 @@ public final class Interpreter {
         int start = reply.size();
         boolean goesOn = isInterrupted;
         isInterrupted = false;
-        beganAtNs = System.nanoTime();
+        beganAtNs = runtime.nanoTime();
         memory.begin();
         machine.mayMove(maxInlineNs > 0);
         if (!goesOn) {
@@ -259,7 +263,7 @@ public final class Interpreter {
         registration.begin();
         isLoading = true;
         machine.stepsBetweenLooks(LOADING_STEPS);
-        loadingSinceNs = System.nanoTime();
+        loadingSinceNs = runtime.nanoTime();
         maxLoadingNs = TimeUnit.MILLISECONDS.toNanos(maxMs);
         memory.begin();
         try {

@@ -7,6 +7,7 @@ import dev.rondo.lua.LuaString;
 import dev.rondo.lua.LuaTable;
 import dev.rondo.lua.MoveException;
 import dev.rondo.lua.VirtualMachine;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.resp.Ascii;
@@ -29,9 +30,13 @@ final class RedisLibrary {
     private static final String[] LEVELS = {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"};
     private static final Level[] LOG_LEVELS = {Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN};
 
-    private final ScriptLog scriptLog = new ScriptLog(System::nanoTime);
+    private final ScriptLog scriptLog;
     private final ReplyWriter reply = new ReplyWriter(1024);
     private @Nullable ScriptHost host; // null while no script runs
+
+    RedisLibrary(NodeRuntime runtime) {
+        this.scriptLog = new ScriptLog(runtime::nanoTime);
+    }
 
     /** Called when a script begins. The protocol is RESP2 at first. */
     void begin(ScriptHost newHost) {

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.TransportProtos.ConnectRequest;
 import dev.rondo.server.proto.TransportProtos.ConnectResponse;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -14,10 +14,6 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
@@ -30,12 +26,14 @@ final class Connector {
     /** TCP doubles its pause after each lost SYN. A new call gets through sooner when a split ends. */
     private static final int CONNECT_TIMEOUT_MS = 1000;
 
+    private final Sockets sockets;
     private final Identity self;
     private final InetSocketAddress address;
     private final ClusterSecurity security;
 
     /** @param address where this node listens */
-    Connector(Identity self, InetSocketAddress address, ClusterSecurity security) {
+    Connector(Sockets sockets, Identity self, InetSocketAddress address, ClusterSecurity security) {
+        this.sockets = sockets;
         this.self = self;
         this.address = address;
         this.security = security;
@@ -49,13 +47,7 @@ final class Connector {
                 .setCallerPort(address.getPort());
         Promise<Channel> result = loop.newPromise();
         Handshake handshake = new Handshake(to, request.build(), result);
-        Bootstrap bootstrap = new Bootstrap();
-        if (Epoll.isAvailable()) { // otherwise many short connections use up the ports for all destinations
-            bootstrap.option(EpollChannelOption.IP_BIND_ADDRESS_NO_PORT, true);
-        }
-        bootstrap
-                .group(loop)
-                .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
+        sockets.newClient(loop)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .handler(new ChannelInitializer<>() {
                     @Override

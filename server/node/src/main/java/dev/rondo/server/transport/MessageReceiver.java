@@ -2,6 +2,7 @@ package dev.rondo.server.transport;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.group.LinkCut;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.proto.TransportProtos.Receipt;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -10,12 +11,10 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,7 @@ final class MessageReceiver {
     /** What a waiting message costs besides its bytes. */
     private static final int OVERHEAD_BYTES = 128;
 
-    private static final int THREAD_IDLE_S = 60;
+    private final NodeRuntime runtime;
 
     final EventLoop loop;
 
@@ -50,7 +49,7 @@ final class MessageReceiver {
     private final Purpose purpose;
     private final MessageHandler handler;
     private final TransportStats stats;
-    private final ThreadPoolExecutor thread;
+    private final ExecutorService thread;
     private final AtomicLong pendingBytes = new AtomicLong();
 
     private @Nullable Connection connection; // the newest one, even if it is closed
@@ -59,21 +58,21 @@ final class MessageReceiver {
     /** Used again, so that a full sync makes no garbage. Confined to the thread that calls the handler. */
     private byte[] array = {};
 
-    MessageReceiver(Peer peer, Purpose purpose, EventLoop loop, MessageHandler handler, TransportStats stats) {
+    MessageReceiver(
+            NodeRuntime runtime,
+            Peer peer,
+            Purpose purpose,
+            EventLoop loop,
+            MessageHandler handler,
+            TransportStats stats) {
+        this.runtime = runtime;
         this.peer = peer;
         this.purpose = purpose;
         this.loop = loop;
         this.handler = handler;
         this.stats = stats;
         String name = purpose + "-from-" + peer.id.hex().substring(0, 8);
-        this.thread = new ThreadPoolExecutor(
-                1,
-                1,
-                THREAD_IDLE_S,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory(name, true));
-        thread.allowCoreThreadTimeOut(true);
+        this.thread = runtime.newExecutor(name, 1);
     }
 
     /** Reads from this channel from now on, and closes the previous one. */
@@ -164,7 +163,7 @@ final class MessageReceiver {
 
     /** Waits until the handler has returned, but not beyond this time of {@link System#nanoTime}. Any thread. */
     void awaitClosed(long deadlineNs) throws InterruptedException {
-        if (!thread.awaitTermination(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+        if (!runtime.await(thread::awaitTermination, deadlineNs - runtime.nanoTime())) {
             log.warn("A {} message from node {} is still being handled", purpose, peer.id);
         }
     }

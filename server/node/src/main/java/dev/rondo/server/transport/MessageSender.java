@@ -30,7 +30,8 @@ import org.slf4j.LoggerFactory;
  * <p>A connection is replaced if a receipt is overdue. TCP alone would need minutes to notice a firewall, and up to two
  * minutes to resume after a long split.
  *
- * <p>Any thread may call {@link #send}, {@link #takeAdvanced} and {@link #close}. All else runs on one event loop.
+ * <p>Any thread may call {@link #send}, {@link #close} and the methods that take a sign. All else runs on one event
+ * loop.
  */
 final class MessageSender {
     private static final Logger log = LoggerFactory.getLogger(MessageSender.class);
@@ -67,6 +68,7 @@ final class MessageSender {
     private final AtomicLong queuedBytes = new AtomicLong();
 
     private final AtomicBoolean hasAdvanced = new AtomicBoolean();
+    private final AtomicBoolean wasDisconnected = new AtomicBoolean();
     private final Deque<ByteBuf> unwritten = new ArrayDeque<>();
     private final Deque<ByteBuf> unconfirmed = new ArrayDeque<>(); // only for a reliable purpose
     private State state = State.IDLE;
@@ -105,6 +107,11 @@ final class MessageSender {
     /** See {@link Transport#takeAdvanced}. */
     boolean takeAdvanced() {
         return hasAdvanced.getAndSet(false);
+    }
+
+    /** See {@link Transport#takeDisconnected}. */
+    boolean takeDisconnected() {
+        return wasDisconnected.getAndSet(false);
     }
 
     private void enqueue(ByteBuf message) {
@@ -300,12 +307,19 @@ final class MessageSender {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail("it was closed");
+            ended("it was closed");
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            fail(cause.toString());
+            ended(cause.toString());
+        }
+
+        private void ended(String reason) {
+            if (connection == this) {
+                wasDisconnected.set(true);
+            }
+            fail(reason);
         }
 
         private void fail(String reason) {

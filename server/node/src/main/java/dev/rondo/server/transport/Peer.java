@@ -27,11 +27,12 @@ final class Peer {
     volatile @Nullable InetSocketAddress address;
 
     /** When it was last a member or took part in a handshake. */
-    volatile long seenAtNs = System.nanoTime();
+    volatile long seenAtNs;
 
     private volatile @Nullable LinkCut cut;
 
-    Peer(NodeId id) {
+    Peer(NodeId id, long nowNs) {
+        this.seenAtNs = nowNs;
         this.id = id;
     }
 

@@ -6,8 +6,11 @@ import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.group.LinkCut;
 import dev.rondo.membership.group.LinkStats;
 import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.TransportProtos.ConnectRequest;
 import dev.rondo.server.proto.TransportProtos.RelayHeader;
 import dev.rondo.server.transport.Acceptor.Accept;
@@ -15,7 +18,6 @@ import dev.rondo.server.transport.Acceptor.Decision;
 import dev.rondo.server.transport.Acceptor.Refuse;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -23,9 +25,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.BindException;
@@ -45,8 +45,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,21 +68,21 @@ public final class Transport implements AutoCloseable {
 
     private record ChannelTaker(EventLoopGroup loops, BiFunction<Identity, ConnectRequest, Decision> policy) {}
 
+    private final Sockets sockets;
+    private final NodeRuntime runtime;
     private final Identity self;
     private final Function<NodeId, @Nullable InetSocketAddress> directory;
-    private final TransportStats stats = new TransportStats();
+    private final TransportStats stats;
     private final Map<Purpose, MessageHandler> handlers = new ConcurrentHashMap<>();
     private final Map<Purpose, ChannelTaker> takers = new ConcurrentHashMap<>();
     private final Map<NodeId, Peer> peers = new ConcurrentHashMap<>(); // changed under this object's lock
     private final AtomicLong sessions = new AtomicLong();
 
     // Heartbeats wait neither for strangers nor for the encryption of data.
-    private final EventLoopGroup acceptLoop = newLoops("transport-accept", 1);
-    private final EventLoopGroup controlLoop = newLoops("transport-control", 1);
-    private final EventLoopGroup dataLoops = newLoops(
-            "transport-data", Math.max(1, Runtime.getRuntime().availableProcessors() / PROCESSORS_PER_DATA_LOOP));
+    private final EventLoopGroup acceptLoop;
+    private final EventLoopGroup controlLoop;
+    private final EventLoopGroup dataLoops;
 
-    private volatile UnaryOperator<InetSocketAddress> routes = UnaryOperator.identity();
     private volatile long predecessorCalledAtNs; // at first, when the node began to listen
     private volatile @Nullable Connector connector; // null unless this node listens
 
@@ -92,13 +92,16 @@ public final class Transport implements AutoCloseable {
      * @param directory finds the transport of a node without blocking. If it returns null, the last known address of
      *     the node is used
      */
-    public Transport(Identity self, Function<NodeId, @Nullable InetSocketAddress> directory) {
+    public Transport(Sockets sockets, Identity self, Function<NodeId, @Nullable InetSocketAddress> directory) {
+        this.sockets = sockets;
+        this.runtime = sockets.runtime();
+        this.stats = new TransportStats(runtime);
+        this.acceptLoop = sockets.newLoops("transport-accept", 1);
+        this.controlLoop = sockets.newLoops("transport-control", 1);
+        this.dataLoops =
+                sockets.newLoops("transport-data", Math.max(1, runtime.processors() / PROCESSORS_PER_DATA_LOOP));
         this.self = self;
         this.directory = directory;
-    }
-
-    private static EventLoopGroup newLoops(String name, int count) {
-        return new MultiThreadIoEventLoopGroup(count, new DefaultThreadFactory(name, true), Listener.newIo());
     }
 
     /**
@@ -107,14 +110,15 @@ public final class Transport implements AutoCloseable {
      * @throws IOException with one sentence for the user
      */
     public void listen(InetSocketAddress address, ClusterSecurity security) throws IOException {
-        predecessorCalledAtNs = System.nanoTime();
+        predecessorCalledAtNs = runtime.nanoTime();
         if (address.isUnresolved()) {
             throw new IOException("the bus address " + address.getHostString() + " cannot be resolved");
         }
-        ServerBootstrap bootstrap = Listener.bootstrap(acceptLoop)
+        ServerBootstrap bootstrap = sockets.newServer(acceptLoop)
                 .option(ChannelOption.SO_REUSEADDR, true)
                 .childHandler(new Acceptor(security, this::decide, stats));
-        ChannelFuture bound = Listener.bind(bootstrap, address).awaitUninterruptibly();
+        ChannelFuture bound = sockets.bind(bootstrap, address);
+        runtime.awaitUninterruptibly(bound::await, Waits.FOREVER);
         if (!bound.isSuccess()) {
             String port = "transport port " + address.getPort() + " (bus port "
                     + (address.getPort() - BusConfig.TRANSPORT_PORT_OFFSET) + " + " + BusConfig.TRANSPORT_PORT_OFFSET
@@ -126,7 +130,7 @@ public final class Transport implements AutoCloseable {
                                     + " or stop the program that has it"
                             : "cannot listen on " + address.getHostString() + " for " + port + ": " + reason);
         }
-        connector = new Connector(self, address, security);
+        connector = new Connector(sockets, self, address, security);
     }
 
     // ---- messages ----
@@ -147,7 +151,7 @@ public final class Transport implements AutoCloseable {
         if (sender == null) {
             return false;
         }
-        ByteBuf copy = PooledByteBufAllocator.DEFAULT.ioBuffer(length).writeBytes(message, 0, length);
+        ByteBuf copy = sockets.allocator().ioBuffer(length).writeBytes(message, 0, length);
         boolean isQueued = sender.send(length, () -> copy);
         if (!isQueued) {
             copy.release();
@@ -171,10 +175,19 @@ public final class Transport implements AutoCloseable {
      * node does so twice a second, also in the middle of a message.
      */
     public List<NodeId> takeAdvanced(Purpose purpose) {
+        return take(purpose, MessageSender::takeAdvanced);
+    }
+
+    /** The nodes that have closed or reset the connection of a purpose since the last call. */
+    public List<NodeId> takeDisconnected(Purpose purpose) {
+        return take(purpose, MessageSender::takeDisconnected);
+    }
+
+    private List<NodeId> take(Purpose purpose, Predicate<MessageSender> sign) {
         List<NodeId> nodes = new ArrayList<>();
         for (Peer peer : peers.values()) {
             MessageSender sender = peer.senders.get(purpose);
-            if (sender != null && sender.takeAdvanced()) {
+            if (sender != null && sign.test(sender)) {
                 nodes.add(peer.id);
             }
         }
@@ -247,7 +260,7 @@ public final class Transport implements AutoCloseable {
     /**
      * Sets who gets the channels that nodes {@linkplain #connect open} for a purpose. Until then, they are refused.
      *
-     * @param loops made with {@link Listener#newIo}
+     * @param loops made by the same {@link Sockets}
      * @param taker gets the caller and the active channel, on one of the loops and before any input
      */
     public void accept(Purpose purpose, EventLoopGroup loops, BiConsumer<Identity, Channel> taker) {
@@ -288,11 +301,11 @@ public final class Transport implements AutoCloseable {
         if (peer.isCut(LinkCut.OUTGOING)) {
             return loop.newFailedFuture(new IOException(LINK_IS_CUT));
         }
-        return present.connect(routes.apply(address), request, loop);
+        return present.connect(address, request, loop);
     }
 
     private @Nullable InetSocketAddress lookUp(Peer peer) {
-        peer.seenAtNs = System.nanoTime();
+        peer.seenAtNs = runtime.nanoTime();
         InetSocketAddress found = directory.apply(peer.id);
         if (found != null) {
             peer.address = found;
@@ -302,12 +315,12 @@ public final class Transport implements AutoCloseable {
 
     /** For how long this node has listened without a call for another node, which had this address before. */
     public long nanosWithoutCallForPredecessor() {
-        return System.nanoTime() - predecessorCalledAtNs;
+        return runtime.nanoTime() - predecessorCalledAtNs;
     }
 
     private Decision decide(ConnectRequest request) throws IOException {
         if (!request.getCalleeId().equals(self.id().hex())) {
-            predecessorCalledAtNs = System.nanoTime();
+            predecessorCalledAtNs = runtime.nanoTime();
             return new Refuse("another node has this address now");
         }
         if (request.hasCalleeIncarnation() && request.getCalleeIncarnation() != self.incarnation()) {
@@ -321,7 +334,7 @@ public final class Transport implements AutoCloseable {
         Peer peer = peer(caller.id());
         peer.address = new InetSocketAddress(
                 InetAddress.getByAddress(request.getCallerIp().toByteArray()), request.getCallerPort());
-        peer.seenAtNs = System.nanoTime();
+        peer.seenAtNs = runtime.nanoTime();
         ChannelTaker taker = takers.get(purpose);
         if (taker == null) {
             return decideForMessages(peer, caller, purpose, request);
@@ -348,7 +361,7 @@ public final class Transport implements AutoCloseable {
             return new Refuse("the node has another incarnation of this one in its view");
         }
         MessageReceiver receiver = peer.receivers.computeIfAbsent(
-                purpose, absent -> new MessageReceiver(peer, purpose, loopFor(purpose), handler, stats));
+                purpose, absent -> new MessageReceiver(runtime, peer, purpose, loopFor(purpose), handler, stats));
         return new Accept(
                 receiver.loop,
                 channel -> receiver.attach(channel, caller, request.getSession(), request.getFirstMessage()));
@@ -356,7 +369,7 @@ public final class Transport implements AutoCloseable {
 
     /** Prepares a new channel at either end. */
     static void prepare(Channel channel, HelloExchange hello, ChannelHandler handshake) {
-        channel.config().setAllocator(PooledByteBufAllocator.DEFAULT);
+
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.pipeline().addLast(hello);
@@ -380,7 +393,7 @@ public final class Transport implements AutoCloseable {
             peers.remove(oldest.id);
             oldest.close();
         }
-        return peers.computeIfAbsent(node, Peer::new);
+        return peers.computeIfAbsent(node, id -> new Peer(id, runtime.nanoTime()));
     }
 
     /**
@@ -402,11 +415,6 @@ public final class Transport implements AutoCloseable {
         }
     }
 
-    /** Replaces the addresses of all later calls. Tests put proxies between nodes in this way. */
-    public void routeBy(UnaryOperator<InetSocketAddress> newRoutes) {
-        routes = newRoutes;
-    }
-
     /** Breaks the link with a node on purpose, also after that node restarts. Replaces an earlier cut. */
     public void breakLink(NodeId node, LinkCut cut) {
         peer(node).cut(cut);
@@ -414,6 +422,10 @@ public final class Transport implements AutoCloseable {
 
     public void healLink(NodeId node) {
         peer(node).cut(null);
+    }
+
+    public Sockets sockets() {
+        return sockets;
     }
 
     public TransportStats stats() {
@@ -448,11 +460,11 @@ public final class Transport implements AutoCloseable {
     @Override
     public void close() {
         connector = null;
-        long deadlineNs = System.nanoTime() + CLOSE_TIMEOUT_NS;
-        stop(acceptLoop, deadlineNs);
+        long deadlineNs = runtime.nanoTime() + CLOSE_TIMEOUT_NS;
+        sockets.stop(acceptLoop, CLOSE_TIMEOUT_NS);
         peers.values().forEach(Peer::close);
-        stop(controlLoop, deadlineNs);
-        stop(dataLoops, deadlineNs);
+        sockets.stop(controlLoop, deadlineNs - runtime.nanoTime());
+        sockets.stop(dataLoops, deadlineNs - runtime.nanoTime());
         try {
             for (Peer peer : peers.values()) {
                 for (MessageReceiver receiver : peer.receivers.values()) {
@@ -462,10 +474,5 @@ public final class Transport implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-    }
-
-    private static void stop(EventLoopGroup loops, long deadlineNs) {
-        loops.shutdownGracefully(0, CLOSE_TIMEOUT_NS, TimeUnit.NANOSECONDS)
-                .awaitUninterruptibly(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 }

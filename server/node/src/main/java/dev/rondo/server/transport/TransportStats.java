@@ -1,6 +1,7 @@
 package dev.rondo.server.transport;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -9,13 +10,17 @@ import org.slf4j.LoggerFactory;
 public final class TransportStats {
     private static final Logger log = LoggerFactory.getLogger(Transport.class);
 
-    final RateLimitedWarning refusedCalls = new RateLimitedWarning(log, "calls refused on the transport port");
-    final RateLimitedWarning invalidFrames = new RateLimitedWarning(log, "invalid frames or messages from nodes");
-    final RateLimitedWarning overflows =
-            new RateLimitedWarning(log, "messages dropped because their receiver does not keep up");
+    final RateLimitedWarning refusedCalls;
+    final RateLimitedWarning invalidFrames;
+    final RateLimitedWarning overflows;
     final LongAdder brokenConnections = new LongAdder();
 
-    TransportStats() {}
+    TransportStats(NodeRuntime runtime) {
+        this.refusedCalls = new RateLimitedWarning(runtime, log, "calls refused on the transport port");
+        this.invalidFrames = new RateLimitedWarning(runtime, log, "invalid frames or messages from nodes");
+        this.overflows =
+                new RateLimitedWarning(runtime, log, "messages dropped because their receiver does not keep up");
+    }
 
     /** Callers with another secret, cluster or protocol version, and those that are no nodes at all. */
     public long refusedCalls() {

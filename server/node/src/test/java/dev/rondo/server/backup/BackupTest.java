@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.LocalCluster;
 import dev.rondo.server.RondoServer;
 import dev.rondo.server.backup.store.BackupManifest;
@@ -17,6 +18,7 @@ import dev.rondo.server.backup.store.StoredBackup;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
@@ -62,7 +64,9 @@ class BackupTest {
 
     private static SnapshotLink link(int port) throws IOException {
         return new RespLink(
-                "127.0.0.1:" + port, () -> RespClient.connect("127.0.0.1", port, RespLink.TIMEOUT_MS), List.of());
+                "127.0.0.1:" + port,
+                () -> RespClient.connect(Sockets.system(), "127.0.0.1", port, RespLink.TIMEOUT_MS),
+                List.of());
     }
 
     private static ClusterLinks links(int first, Fault fault) {
@@ -95,7 +99,7 @@ class BackupTest {
     }
 
     private StoredBackup take(int port, String name, Fault fault) throws Exception {
-        return new Backup(links(port, fault), store(), name, Progress.NONE).take(Backup.PATIENCE);
+        return new Backup(NodeRuntime.system(), links(port, fault), store(), name, Progress.NONE).take(Backup.PATIENCE);
     }
 
     private StoredBackup take(int port, String name) throws Exception {
@@ -205,9 +209,13 @@ class BackupTest {
             });
             assertFails(
                     "without 16384 slots: the node is gone",
-                    () -> new Backup(broken, store(), "lost", Progress.NONE).take(Duration.ZERO));
+                    () -> new Backup(NodeRuntime.system(), broken, store(), "lost", Progress.NONE).take(Duration.ZERO));
             assertFails("No space left", () -> new Backup(
-                            links(node.port(), (port, step) -> {}), new FullDisk(store()), "full", Progress.NONE)
+                            NodeRuntime.system(),
+                            links(node.port(), (port, step) -> {}),
+                            new FullDisk(store()),
+                            "full",
+                            Progress.NONE)
                     .take(Backup.PATIENCE));
 
             assertEquals(List.of("older/"), store().list(""));
@@ -409,6 +417,7 @@ class BackupTest {
                 ClusterLinks links = links(node.port(), (any, step) -> {})) {
             assertEquals("+Inf", age(port));
             Backup.announce(
+                    NodeRuntime.system(),
                     links,
                     new BackupManifest(
                             Instant.now().minusSeconds(3600),

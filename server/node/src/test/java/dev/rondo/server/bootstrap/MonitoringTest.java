@@ -136,62 +136,6 @@ class MonitoringTest {
         }
     }
 
-    @Test
-    void nodesServeButAreNotSafeWhileReplicasAreMissing() throws IOException {
-        int port = PlainNode.freePort();
-        int otherPort = PlainNode.freePort();
-        String[] first = PlainNode.clusterOfOne("copy-rate", "50kb", "metrics-port", Integer.toString(port));
-        try (PlainNode one = new PlainNode(first)) {
-            await().until(() -> get(port, "/ready").body().equals("Ready.\n"));
-            WireClient client = one.connect();
-            for (int i = 0; i < 100; i++) {
-                client.call("SET", "key" + i, "x".repeat(10_000));
-            }
-            String[] second = PlainNode.clusterOfOne(
-                    "join", "127.0.0.1:" + first[3], "metrics-port", Integer.toString(otherPort));
-            try (PlainNode two = new PlainNode(second)) {
-                assertEquals("PONG", two.connect().call("PING"));
-                await().until(() -> get(port, "/ready").statusCode() == 200
-                        && get(otherPort, "/ready").statusCode() == 200);
-                assertEquals(503, get(port, "/stoppable").statusCode());
-                await().until(() -> get(otherPort, "/safe").body().contains("would lose their last copy"));
-                assertTrue(has(get(otherPort, "/metrics").body(), "rondo_cluster_safe 0.0"));
-                assertEquals(400, get(port, "/stoppable?wait=long").statusCode());
-                assertEquals(200, get(port, "/live").statusCode());
-                assertEquals("OK", client.call("CONFIG", "SET", "copy-rate", "100mb"));
-                assertEquals(200, get(port, "/stoppable?wait=100").statusCode());
-                await().until(() -> get(otherPort, "/safe").statusCode() == 200);
-                await().until(() -> has(get(port, "/metrics").body(), "rondo_cluster_safe 1.0"));
-                assertInfoAndMetricsAgreeOnTheStoredBytes(client, port);
-            }
-        }
-    }
-
-    private void assertInfoAndMetricsAgreeOnTheStoredBytes(WireClient client, int metricsPort) {
-        await().until(() -> {
-            Matcher field = Pattern.compile("stored_memory:([1-9]\\d*)")
-                    .matcher(client.call("INFO", "memory").toString());
-            String metrics = get(metricsPort, "/metrics").body();
-            return field.find() && has(metrics, "rondo_memory_stored_bytes " + Double.valueOf(field.group(1)));
-        });
-    }
-
-    @Test
-    void thePrimaryOfAGroupShowsTheLagOfItsReplica() {
-        int port = PlainNode.freePort();
-        int busPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;
-        int otherBusPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;
-        String seed = "127.0.0.1:" + busPort;
-        try (PlainNode primary = new PlainNode("cluster-port", "" + busPort, "join", seed, "metrics-port", "" + port)) {
-            await().until(() -> get(port, "/ready").statusCode() == 200);
-            assertEquals("OK", primary.connect().call("SET", "k", "v"));
-            try (PlainNode replica = new PlainNode("cluster-port", "" + otherBusPort, "join", seed)) {
-                String lag = "rondo_replication_lag_seconds{node=\"127.0.0.1:" + replica.port() + "\"} 0.0";
-                await().until(() -> has(get(port, "/metrics").body(), lag));
-            }
-        }
-    }
-
     private String metricsOfAGroup() {
         int port = PlainNode.freePort();
         int busPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.net.Connection;
@@ -12,6 +13,7 @@ import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.ListenerSettings;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
@@ -76,7 +78,7 @@ class ClientMemoryTest {
         }
     }
 
-    private final Clients clients = new Clients(() -> 0, new Users());
+    private final Clients clients = new Clients(NodeRuntime.system(), () -> 0, new Users());
     private final ClientMemory memory = clients.memory();
     private volatile boolean isSettled;
     private Listener listener;
@@ -88,7 +90,7 @@ class ClientMemoryTest {
     @BeforeEach
     void connect() throws IOException {
         ListenerSettings settings = new ListenerSettings(List.of("127.0.0.1"), 0, 511, 10, 1, 1 << 20, 1 << 20, 0);
-        listener = new Listener(settings, Answers::new, new NetworkStats());
+        listener = new Listener(Sockets.system(), settings, Answers::new, new NetworkStats());
         listener.open();
         wire = WireClient.to(listener.port());
         wire.call("echo", "hello");

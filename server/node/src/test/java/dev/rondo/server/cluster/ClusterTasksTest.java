@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -15,7 +16,7 @@ final class ClusterTasksTest {
     @Test
     void aTaskThatFailsStopsNoOtherTaskOfItsPeriod() throws InterruptedException {
         CountDownLatch runs = new CountDownLatch(3);
-        try (ClusterTasks tasks = new ClusterTasks()) {
+        try (ClusterTasks tasks = new ClusterTasks(NodeRuntime.system())) {
             tasks.repeat(
                     () -> {
                         throw new IllegalStateException("as the test wants");
@@ -33,7 +34,7 @@ final class ClusterTasksTest {
         AtomicBoolean isClosing = new AtomicBoolean();
         List<String> events = new CopyOnWriteArrayList<>();
         CountDownLatch begun = new CountDownLatch(1);
-        ClusterTasks tasks = new ClusterTasks();
+        ClusterTasks tasks = new ClusterTasks(NodeRuntime.system());
         tasks.after(0, () -> {
             begun.countDown();
             Thread self = Thread.currentThread();
@@ -53,7 +54,7 @@ final class ClusterTasksTest {
 
     @Test
     void aNodeThatStopsMayStillAskForTasks() {
-        ClusterTasks tasks = new ClusterTasks();
+        ClusterTasks tasks = new ClusterTasks(NodeRuntime.system());
         tasks.close();
 
         assertDoesNotThrow(() -> tasks.after(0, () -> {}));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.security.ProtocolVersions;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ class ClusterUpgradeTest {
     private static final ClusterVersion NEXT = new ClusterVersion(OLD.number() + 1);
 
     private final List<Runnable> background = new ArrayList<>();
-    private final ClusterUpgrade upgrade = new ClusterUpgrade(new Disk(), background::add);
+    private final ClusterUpgrade upgrade = new ClusterUpgrade(NodeRuntime.system(), new Disk(), background::add);
     private boolean isDiskFull;
 
     private final class Disk implements ClusterUpgrade.Store {

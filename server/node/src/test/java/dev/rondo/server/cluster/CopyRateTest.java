@@ -35,7 +35,7 @@ class CopyRateTest {
     private final List<SimulatedNode> both = List.of(oldOwner, taker);
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     /** Publishes a table with these owners for all slots. The first one is {@code oldOwner}, which serves them. */

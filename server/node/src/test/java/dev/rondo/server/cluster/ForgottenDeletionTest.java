@@ -32,7 +32,7 @@ class ForgottenDeletionTest {
     private final SimulatedNode newcomer = node(SimulatedMembers.member(2));
 
     private SimulatedNode node(Member member) {
-        return new SimulatedNode(member, bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(member, bus, random, () -> nowNs);
     }
 
     private static Set<Member> view(SimulatedNode... members) {

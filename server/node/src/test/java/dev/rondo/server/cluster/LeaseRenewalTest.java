@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.dispatch.ServingLease;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +23,7 @@ class LeaseRenewalTest {
     private final AtomicInteger asked = new AtomicInteger();
     private volatile boolean fails;
     private final long beganNs = System.nanoTime();
-    private final LeaseRenewal leaseRenewal = new LeaseRenewal(lease, LENGTH_NS, this::ask);
+    private final LeaseRenewal leaseRenewal = new LeaseRenewal(NodeRuntime.system(), lease, LENGTH_NS, this::ask);
 
     private void ask() {
         asked.incrementAndGet();

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.KeyspaceEvents;
@@ -40,7 +41,7 @@ class OwnerLimitsTest {
     private long keyBytes;
 
     private final class Node {
-        final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
         final MemoryUse memory = databases.memory();
         final Member member;
         final WriteAllowances allowances;
@@ -55,7 +56,7 @@ class OwnerLimitsTest {
                     new CommandStats(0).newShard(),
                     new SplittableRandom(1),
                     new KeyspaceEvents(new Broker(Relay.NONE)));
-            evictor = new Evictor(call, () -> 1, () -> true);
+            evictor = new Evictor(NodeRuntime.system(), call, () -> 1, () -> true);
             memory.heapBytes(1L << 30);
         }
 

@@ -38,7 +38,7 @@ class ReplacedPrimaryTest {
     private SlotTable afterFailure = SlotTable.NONE;
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     /** The old owner asks the new owner to take the slot, and the question is still on its way. */

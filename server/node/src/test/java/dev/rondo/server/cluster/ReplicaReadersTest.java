@@ -34,7 +34,7 @@ class ReplicaReadersTest {
     private final Slot copy = replica.keyspace.slot(SLOT);
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     @BeforeEach

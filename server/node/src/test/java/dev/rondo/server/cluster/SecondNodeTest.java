@@ -68,7 +68,7 @@ class SecondNodeTest {
     }
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     private void join() {

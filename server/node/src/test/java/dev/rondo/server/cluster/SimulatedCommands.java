@@ -10,13 +10,11 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
-import dev.rondo.server.replication.large.LargeValues;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * becomes visible.
  */
 public final class SimulatedCommands {
-    private static final int KEYS = 6;
-    private static final int DATABASES = 2;
-
     private SimulatedCommands() {}
 
     /** The stored keys of an effect. */
@@ -194,53 +189,6 @@ public final class SimulatedCommands {
 
     private static String text(Entry entry) {
         return Ascii.string(StringValue.bytes(entry.value()));
-    }
-
-    /** Returns a transaction of one to three random commands. */
-    public static List<byte[][]> draw(Random random, int unique) {
-        List<byte[][]> commands = new ArrayList<>();
-        int count = random.nextInt(4) == 0 ? 2 + random.nextInt(2) : 1;
-        for (int i = 0; i < count; i++) {
-            int database = random.nextInt(DATABASES);
-            commands.add(
-                    switch (random.nextInt(120)) {
-                        case 0 -> command("FLUSH");
-                        case 1, 2 -> DatabaseEffects.flush(database);
-                        case 3, 4, 5, 6 ->
-                            DatabaseEffects.of(database, command("MOVE", key(random), "" + (database + 1) % DATABASES));
-                        default -> DatabaseEffects.of(database, drawOne(random, unique));
-                    });
-        }
-        return commands;
-    }
-
-    private static byte[][] drawOne(Random random, int unique) {
-        String key = key(random);
-        return switch (random.nextInt(12)) {
-            case 0 -> command("RENAME", key, key(random));
-            case 1 -> command("DEL", key);
-            case 2 -> command("DEL", key, key(random), key(random));
-            case 3 -> command("EXPIRE", key, "" + (1L << 40) + unique);
-            case 4, 5, 6 -> command("SET", key, "v" + unique + "x".repeat(length(random)));
-            default -> command("APPEND", key, "," + unique);
-        };
-    }
-
-    /** Some values are so long that they are copied in pieces. */
-    private static int length(Random random) {
-        return random.nextInt(16) == 0 ? LargeValues.MAX_REPEATED_BYTES + random.nextInt(300) : random.nextInt(60);
-    }
-
-    private static String key(Random random) {
-        return "key" + random.nextInt(KEYS);
-    }
-
-    private static byte[][] command(String... words) {
-        byte[][] command = new byte[words.length][];
-        for (int i = 0; i < words.length; i++) {
-            command[i] = Ascii.bytes(words[i]);
-        }
-        return command;
     }
 
     /** Returns the contents of a locked slot in a form that can be compared. */

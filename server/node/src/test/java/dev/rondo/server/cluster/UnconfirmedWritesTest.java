@@ -33,8 +33,7 @@ class UnconfirmedWritesTest {
     private static final Map<String, String> ACKNOWLEDGED = Map.of("old", "1", "list", "12");
 
     private long nowNs = 1;
-    private final SimulatedMembers cluster =
-            new SimulatedMembers(new Random(1), new int[] {SLOT}, 2, () -> nowNs, new SimulationTrace(false));
+    private final SimulatedMembers cluster = new SimulatedMembers(new Random(1), new int[] {SLOT}, 2, () -> nowNs);
     private final SimulatedRules rules = new SimulatedRules();
     private final Map<SimulatedNode, CommitLedger> ledgers = new HashMap<>();
     private final List<SimulatedNode> members = new ArrayList<>();
@@ -135,12 +134,12 @@ class UnconfirmedWritesTest {
     }
 
     private void expect(Map<String, String> values) {
-        assertEquals(2, cluster.newest.owners(SLOT).size(), cluster::log);
+        assertEquals(2, cluster.newest.owners(SLOT).size());
         for (Member owner : cluster.newest.owners(SLOT)) {
             Map<String, String> contents = SimulatedCommands.contents(
                     cluster.nodes.get(owner.id()).keyspace.slot(SLOT));
             contents.replaceAll((key, text) -> text.substring(0, text.indexOf(' ')));
-            assertEquals(values, contents, cluster::log);
+            assertEquals(values, contents);
         }
     }
 

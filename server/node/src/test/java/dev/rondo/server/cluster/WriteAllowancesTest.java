@@ -9,6 +9,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.Placement;
 import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
@@ -35,7 +36,7 @@ class WriteAllowancesTest {
     private boolean isCut;
 
     private final class Node {
-        final Keyspace keyspace = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES).get(0);
+        final Keyspace keyspace = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES).get(0);
         final Slot slot = Locked.lock(keyspace.slot(0));
         final Member member;
         final WriteAllowances allowances;

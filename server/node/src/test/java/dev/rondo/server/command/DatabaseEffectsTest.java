@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Locked;
@@ -20,7 +21,7 @@ class DatabaseEffectsTest {
 
     private byte[][] lastEffect = {};
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
-    private final Databases databases = Databases.sharded(2, BuiltIns.TYPES);
+    private final Databases databases = Databases.sharded(NodeRuntime.system(), 2, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slotOf(NAME));
     private final CommandRunner runner =
             new CommandRunner(table, databases, (effects, nowMs) -> lastEffect = effects.command(0));

@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Locked;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class LongTransactionTest {
     private static final int VALUE_BYTES = 10_000;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
     private final CommandRunner runner = new CommandRunner(table, databases, (effects, nowMs) -> {});
 

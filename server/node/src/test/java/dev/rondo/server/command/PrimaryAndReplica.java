@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
 import dev.rondo.server.commit.CommitPath;
@@ -44,8 +45,8 @@ public final class PrimaryAndReplica {
     static final long NOW_MS = 1_700_000_000_000L;
 
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
-    public final Databases primary = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
-    public final Databases replica = new Databases(1, Slot.Role.REPLICA, BuiltIns.TYPES);
+    public final Databases primary = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    public final Databases replica = new Databases(NodeRuntime.system(), 1, Slot.Role.REPLICA, BuiltIns.TYPES);
     /** What the commands propagated, as words. */
     public final List<String> effects = new ArrayList<>();
 

@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ScriptCommitTest {
     private static final long NOW_MS = 1_700_000_000_000L;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = databases.get(0).slotOf(Ascii.bytes("{t}"));
     private final List<Boolean> lost = new ArrayList<>();
     private final CommandRunner runner = new CommandRunner(

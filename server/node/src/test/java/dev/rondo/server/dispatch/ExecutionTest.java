@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.ClientCache;
@@ -31,10 +32,10 @@ import org.junit.jupiter.api.Test;
 /** Faults after a command has changed its key. */
 class ExecutionTest {
     private final CommandTable table = new CommandTable(Commands.ofData(() -> 1 << 20));
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slotOf(Ascii.bytes("k")));
     private final Client client = new Client(1, null, 0, null, true);
-    private final Observers observers = new Observers(ExecutionTest::brokenClock);
+    private final Observers observers = new Observers(NodeRuntime.system(), ExecutionTest::brokenClock);
     private final List<String> commits = new ArrayList<>();
     private final Call call = new Call(
             databases,
@@ -48,7 +49,22 @@ class ExecutionTest {
     private Node node() {
         ErrorStats errors = new ErrorStats();
         return new Node(
-                table, databases, null, null, null, null, null, observers, null, null, errors, null, null, null, null);
+                NodeRuntime.system(),
+                table,
+                databases,
+                null,
+                null,
+                null,
+                null,
+                null,
+                observers,
+                null,
+                null,
+                errors,
+                null,
+                null,
+                null,
+                null);
     }
 
     private static long brokenClock() {

@@ -16,6 +16,7 @@ import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.ListenerSettings;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.ByteArrayOutputStream;
@@ -99,7 +100,7 @@ class HeldRepliesTest {
     void listen() throws IOException {
         ListenerSettings settings =
                 new ListenerSettings(List.of("127.0.0.1"), 0, 511, 10_000, 1, 1 << 20, 1 << 20, 300);
-        listener = new Listener(settings, Answers::new, new NetworkStats());
+        listener = new Listener(Sockets.system(), settings, Answers::new, new NetworkStats());
         listener.open();
     }
 

@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.command.PrimaryAndReplica;
@@ -61,6 +62,7 @@ class RemovalTest {
         CommitMode commitMode = CommitMode.async((effects, nowMs) -> {}, slot -> 0, noRules);
         KeyspaceEvents events = new KeyspaceEvents(new Broker(Relay.NONE));
         return new Node(
+                NodeRuntime.system(),
                 null,
                 nodes.primary,
                 ownership,

@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -12,8 +13,9 @@ import org.junit.jupiter.api.Test;
 
 /** What a script has seen in a slot that was taken from it. */
 class ReservedSlotsTest {
-    private final Slot slot =
-            new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES).get(0).slot(7);
+    private final Slot slot = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES)
+            .get(0)
+            .slot(7);
     private final ReservedSlots kept = new ReservedSlots(new IdleScript());
 
     private void takeSlot() {

@@ -3,6 +3,7 @@ package dev.rondo.server.gateway;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.keyspace.KeySlot;
@@ -21,7 +22,7 @@ class MultiShardRequestTest {
     private static final CommandTable COMMANDS = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
 
     private static MultiShardRequest split(byte[][] request) {
-        return MultiShardRequest.of(COMMANDS.named(request), request);
+        return MultiShardRequest.of(NodeRuntime.system(), COMMANDS.named(request), request);
     }
 
     private static byte[][] words(String text) {

@@ -8,6 +8,7 @@ import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -21,36 +22,62 @@ class ReplyAggregatorTest {
 
     @Test
     void repliesOfAllNodesBecomeOne() {
-        assertEquals(":7\r\n", merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, false), ":3\r\n", ":4\r\n"));
+        assertEquals(
+                ":7\r\n",
+                merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, false, new SplittableRandom(1)), ":3\r\n", ":4\r\n"));
         assertEquals(
                 "*3\r\n+a\r\n+b\r\n+c\r\n",
                 merge(
-                        new ReplyAggregator(ResponsePolicy.DEFAULT, false),
+                        new ReplyAggregator(ResponsePolicy.DEFAULT, false, new SplittableRandom(1)),
                         "*1\r\n+a\r\n",
                         "*0\r\n",
                         "*2\r\n+b\r\n+c\r\n"));
         assertEquals(
                 "*2\r\n:1\r\n:0\r\n",
                 merge(
-                        new ReplyAggregator(ResponsePolicy.AGG_LOGICAL_OR, false),
+                        new ReplyAggregator(ResponsePolicy.AGG_LOGICAL_OR, false, new SplittableRandom(1)),
                         "*2\r\n:0\r\n:0\r\n",
                         "*2\r\n:1\r\n:0\r\n"));
         assertEquals(
                 "$1\r\nx\r\n",
-                merge(new ReplyAggregator(ResponsePolicy.RANDOM, false), "$-1\r\n", "$1\r\nx\r\n", "_\r\n"));
-        assertEquals("-ERR no\r\n", merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, false), ":1\r\n", "-ERR no\r\n"));
+                merge(
+                        new ReplyAggregator(ResponsePolicy.RANDOM, false, new SplittableRandom(1)),
+                        "$-1\r\n",
+                        "$1\r\nx\r\n",
+                        "_\r\n"));
+        assertEquals(
+                "-ERR no\r\n",
+                merge(
+                        new ReplyAggregator(ResponsePolicy.AGG_SUM, false, new SplittableRandom(1)),
+                        ":1\r\n",
+                        "-ERR no\r\n"));
     }
 
     @Test
     void anErrorLooksLikeARefusalOnlyIfNothingWasChanged() {
         String refusal = "-" + CommitMode.LOG_FULL + "\r\n";
         String uncertain = "-" + CommitMode.NOT_REPLICATED + "\r\n";
-        assertEquals(refusal, merge(new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true), refusal, refusal));
-        assertEquals(refusal, merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, true), ":0\r\n", refusal));
-        assertEquals(uncertain, merge(new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true), refusal, uncertain));
+        assertEquals(
+                refusal,
+                merge(
+                        new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true, new SplittableRandom(1)),
+                        refusal,
+                        refusal));
+        assertEquals(
+                refusal,
+                merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, true, new SplittableRandom(1)), ":0\r\n", refusal));
+        assertEquals(
+                uncertain,
+                merge(
+                        new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true, new SplittableRandom(1)),
+                        refusal,
+                        uncertain));
         for (String partial : List.of(
-                merge(new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true), "+OK\r\n", refusal),
-                merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, true), refusal, ":1\r\n"))) {
+                merge(
+                        new ReplyAggregator(ResponsePolicy.ALL_SUCCEEDED, true, new SplittableRandom(1)),
+                        "+OK\r\n",
+                        refusal),
+                merge(new ReplyAggregator(ResponsePolicy.AGG_SUM, true, new SplittableRandom(1)), refusal, ":1\r\n"))) {
             assertTrue(partial.startsWith("-PARTIAL ") && !partial.contains(CommitMode.NOTHING_CHANGED), partial);
         }
     }
@@ -75,8 +102,11 @@ class ReplyAggregatorTest {
                         "db0:keys=2,expires=1,avg_ttl=100",
                         ""));
         String other = "# Keyspace\r\ndb0:keys=5,expires=3,avg_ttl=500\r\n";
-        String merged =
-                merge(new ReplyAggregator(ResponsePolicy.INFO, false), bulk(text), bulk(other), bulk("# Keyspace\r\n"));
+        String merged = merge(
+                new ReplyAggregator(ResponsePolicy.INFO, false, new SplittableRandom(1)),
+                bulk(text),
+                bulk(other),
+                bulk("# Keyspace\r\n"));
         assertTrue(merged.contains("redis_mode:standalone\r\n"), merged);
         assertTrue(
                 merged.contains(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.proto.SubscriberProtos.CountMessage;
 import dev.rondo.server.pubsub.Broker;
@@ -45,7 +46,7 @@ class SubscriberCountsTest {
 
         TestNode(String digit, boolean hasGateway) {
             identity = new Identity(new NodeId(digit.repeat(40)), 1);
-            counts = new SubscriberCounts(broker, this, hasGateway, MAX_BYTES);
+            counts = new SubscriberCounts(NodeRuntime.system(), broker, this, hasGateway, MAX_BYTES);
             broker.remote(counts);
         }
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.metrics.Watchdog.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ class WatchdogTest {
 
     private final List<String> alarms = new ArrayList<>();
     private long timeoutMs = 60_000;
-    private final Watchdog watchdog = new Watchdog(() -> timeoutMs, alarms::add);
+    private final Watchdog watchdog = new Watchdog(NodeRuntime.system(), () -> timeoutMs, alarms::add);
     private final ExecutorService watched = Executors.newSingleThreadExecutor(task -> new Thread(task, "the watched"));
     private final ReentrantLock lock = new ReentrantLock();
     private final AtomicInteger passed = new AtomicInteger();

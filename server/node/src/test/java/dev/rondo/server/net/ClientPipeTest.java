@@ -67,7 +67,7 @@ class ClientPipeTest {
     @BeforeEach
     void listen() throws IOException {
         port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        listener = new Listener(SETTINGS, Relaying::new, new NetworkStats());
+        listener = new Listener(Sockets.system(), SETTINGS, Relaying::new, new NetworkStats());
         listener.open();
         client = new Socket(InetAddress.getLoopbackAddress(), listener.port());
         client.setSoTimeout(20_000);

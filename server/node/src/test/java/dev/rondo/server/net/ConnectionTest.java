@@ -82,7 +82,7 @@ class ConnectionTest {
 
     @BeforeEach
     void listen() throws IOException {
-        listener = new Listener(settings(10_000, 512 << 20), Answers::new, stats);
+        listener = new Listener(Sockets.system(), settings(10_000, 512 << 20), Answers::new, stats);
         listener.open();
     }
 

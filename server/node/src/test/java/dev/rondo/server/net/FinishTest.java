@@ -71,7 +71,7 @@ class FinishTest {
 
     @BeforeEach
     void listen() throws IOException {
-        listener = new Listener(SETTINGS, Answers::new, new NetworkStats());
+        listener = new Listener(Sockets.system(), SETTINGS, Answers::new, new NetworkStats());
         listener.open();
         client = WireClient.to(listener.port());
     }
@@ -105,7 +105,7 @@ class FinishTest {
                 false,
                 0,
                 300);
-        listener = new Listener(SETTINGS, Answers::new, new NetworkStats());
+        listener = new Listener(Sockets.system(), SETTINGS, Answers::new, new NetworkStats());
         listener.listenWithTls(0, ServerTls.of(settings));
         listener.open();
         client = new WireClient(listener.port(), authority.client());

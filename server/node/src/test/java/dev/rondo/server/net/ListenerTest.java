@@ -23,8 +23,11 @@ import org.junit.jupiter.api.Test;
 /** Who is let in. */
 class ListenerTest {
     private final NetworkStats stats = new NetworkStats();
-    private final Listener listener =
-            new Listener(new ListenerSettings(List.of("127.0.0.1"), 0, 1, 1, 1, 1024, 1024, 0), Silent::new, stats);
+    private final Listener listener = new Listener(
+            Sockets.system(),
+            new ListenerSettings(List.of("127.0.0.1"), 0, 1, 1, 1, 1024, 1024, 0),
+            Silent::new,
+            stats);
 
     @AfterEach
     void close() {

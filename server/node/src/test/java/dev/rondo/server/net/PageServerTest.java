@@ -24,13 +24,15 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class PageServerTest {
     private final CompletableFuture<Answer> late = new CompletableFuture<>();
-    private final PageServer server = new PageServer(Map.of(
-            "/page", query -> CompletableFuture.completedFuture(Answer.text(200, "accepts " + query.accept())),
-            "/late", query -> late,
-            "/broken",
-                    query -> {
-                        throw new IllegalStateException("on purpose");
-                    }));
+    private final PageServer server = new PageServer(
+            Sockets.system(),
+            Map.of(
+                    "/page", query -> CompletableFuture.completedFuture(Answer.text(200, "accepts " + query.accept())),
+                    "/late", query -> late,
+                    "/broken",
+                            query -> {
+                                throw new IllegalStateException("on purpose");
+                            }));
     private final List<Socket> sockets = new ArrayList<>();
     private int port;
 

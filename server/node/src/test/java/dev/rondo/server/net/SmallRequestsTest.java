@@ -53,7 +53,7 @@ class SmallRequestsTest {
     @BeforeEach
     void listenWithOneLoop() throws IOException {
         ListenerSettings settings = new ListenerSettings(List.of("127.0.0.1"), 0, 511, 1000, 1, 1 << 20, 1 << 20, 300);
-        listener = new Listener(settings, Answers::new, new NetworkStats());
+        listener = new Listener(Sockets.system(), settings, Answers::new, new NetworkStats());
         listener.open();
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.tls.ServerTls;
 import dev.rondo.server.net.tls.TestAuthority;
 import dev.rondo.server.net.tls.TlsException;
@@ -46,7 +47,7 @@ class TlsAcceptorTest {
                 false,
                 0,
                 300));
-        entrance = new TlsAcceptor(0, tls, 1, stats);
+        entrance = new TlsAcceptor(NodeRuntime.system(), 0, tls, 1, stats);
     }
 
     private static void letIn(Channel channel) {

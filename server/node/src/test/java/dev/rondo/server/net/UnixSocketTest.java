@@ -11,7 +11,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Files;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UnixSocketTest {
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, Listener.newIo());
+    private final EventLoopGroup loop = Sockets.system().newLoops("test", 1);
     private final ServerBootstrap bootstrap =
             new ServerBootstrap().group(loop).childHandler(new ChannelInboundHandlerAdapter());
 

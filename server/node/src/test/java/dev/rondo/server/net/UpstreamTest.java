@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.resp.Ascii;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,7 +29,7 @@ class UpstreamTest implements Upstream.Events {
     private static final int MANY = 1000;
     private static final int PING_BYTES = "*1\r\n$4\r\nPING\r\n".length();
 
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Listener.newIo());
+    private final EventLoopGroup loops = Sockets.system().newLoops("test", 1);
     private final EventLoop loop = loops.next();
     private final CompletableFuture<Void> connected = new CompletableFuture<>();
     private final CompletableFuture<Long> unsent = new CompletableFuture<>();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
@@ -48,7 +49,7 @@ class StorageTest {
             }
         };
         Config config = new Config().set("appendonly", "yes");
-        Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+        Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
         Storage storage = new Storage(config, folder, databases, AofCommitsTest.NO_SCRIPTS, isBehind -> {});
         return assertThrows(StartException.class, () -> storage.load(replay, 1)).getMessage();
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.scripting;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.function.BiFunction;
@@ -7,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Evaluates scripts in one interpreter, and shows their replies as they are on the wire. */
 final class Evaluation {
-    private final Interpreter interpreter = Interpreter.forScripts(64 << 20);
+    private final Interpreter interpreter = Interpreter.forScripts(NodeRuntime.system(), 64 << 20);
     private final ScriptHost host;
     private boolean killed;
     private Runnable look = () -> {};

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.FunctionLibraries.Restoring;
 import java.util.ArrayList;
@@ -22,8 +23,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Two nodes that tell each other of their libraries. */
 class FunctionLibrariesTest {
     private final AtomicLong nowMs = new AtomicLong(1000);
-    private final FunctionLibraries here = new FunctionLibraries(nowMs::get);
-    private final FunctionLibraries there = new FunctionLibraries(nowMs::get);
+    private final FunctionLibraries here = new FunctionLibraries(NodeRuntime.system(), nowMs::get);
+    private final FunctionLibraries there = new FunctionLibraries(NodeRuntime.system(), nowMs::get);
     private final List<LibraryAnnouncement> announced = new ArrayList<>();
 
     private static byte[] library(String name, String function) {
@@ -221,7 +222,7 @@ class FunctionLibrariesTest {
     private List<LibraryAnnouncement> loadedApart(List<byte[]> codes) throws ScriptException {
         List<LibraryAnnouncement> news = new ArrayList<>();
         for (byte[] code : codes) {
-            FunctionLibraries node = new FunctionLibraries(nowMs::get);
+            FunctionLibraries node = new FunctionLibraries(NodeRuntime.system(), nowMs::get);
             node.load(code, false);
             LibraryAnnouncement own = node.announcements().get(0);
             news.add(new LibraryAnnouncement(own.name(), own.version(), own.code(), true));
@@ -247,7 +248,7 @@ class FunctionLibrariesTest {
         List<LibraryAnnouncement> news =
                 loadedApart(List.of(library("a", "f"), both, library("c", "g"), library("d", "h")));
         permute(news, 0, order -> {
-            FunctionLibraries node = new FunctionLibraries(nowMs::get);
+            FunctionLibraries node = new FunctionLibraries(NodeRuntime.system(), nowMs::get);
             order.forEach(node::take);
             assertEquals(List.of("a", "c", "d"), names(node));
             assertEquals(Set.of("f", "g", "h"), functions(node));

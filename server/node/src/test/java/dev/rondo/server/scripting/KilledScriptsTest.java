@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -73,8 +74,9 @@ class KilledScriptsTest {
     void aLibraryWithSlowStepsIsStoppedWhileItLoads() {
         byte[] code = Ascii.bytes("local s = ('x'):rep(5e7) while true do ('y'):match(s) end");
 
-        ScriptException refusal = assertThrows(ScriptException.class, () -> Interpreter.forFunctions()
-                .loadLibrary(code, 0, Interpreter.MAX_LOADING_MS));
+        ScriptException refusal =
+                assertThrows(ScriptException.class, () -> Interpreter.forFunctions(NodeRuntime.system())
+                        .loadLibrary(code, 0, Interpreter.MAX_LOADING_MS));
         assertTrue(refusal.getMessage().contains("FUNCTION LOAD timeout"), refusal.getMessage());
     }
 

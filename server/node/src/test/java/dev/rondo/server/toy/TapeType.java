@@ -53,14 +53,10 @@ public enum TapeType implements TypeDefinition<Tape> {
                 command("tape.sum", 2)
                         .flags(Flag.READONLY)
                         .keys(1, 1, 1, "RO", "access")
-                        .runs(TapeType::sum),
-                ReplayBugs.throwing(),
-                ReplayBugs.differing(),
-                ReplayBugs.misnaming(),
-                ReplayBugs.aborting());
+                        .runs(TapeType::sum));
     }
 
-    static void add(Call call) {
+    private static void add(Call call) {
         List<Long> numbers =
                 IntStream.range(2, call.count()).mapToObj(call::longArgument).toList();
         Entry entry = call.writeOrAdd(call.argument(1), Tape.class, Tape::new);

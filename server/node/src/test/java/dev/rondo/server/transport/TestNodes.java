@@ -6,6 +6,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.net.Sockets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,7 +60,7 @@ final class TestNodes implements AutoCloseable {
         final Identity identity = new Identity(id, 1);
         final InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.takeOne());
         final Map<NodeId, InetSocketAddress> directory = new ConcurrentHashMap<>();
-        final Transport transport = new Transport(identity, directory::get);
+        final Transport transport = new Transport(Sockets.system(), identity, directory::get);
 
         /** Sets the view. */
         void sees(Node... others) {

@@ -17,7 +17,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.LinkCut;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.membership.security.HelloCodec;
-import dev.rondo.server.net.Listener;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.TransportProtos.ConnectRequest;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.transport.TestNodes.Node;
@@ -27,7 +27,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
@@ -49,7 +48,7 @@ import org.junit.jupiter.api.Test;
 /** Who gets a connection, and what the others can do. */
 class TransportHandshakeTest {
     private final TestNodes nodes = new TestNodes();
-    private final EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Listener.newIo());
+    private final EventLoopGroup loops = Sockets.system().newLoops("test", 1);
     private final List<Socket> sockets = new ArrayList<>();
     private final Node caller;
     private final Node called;

@@ -10,8 +10,11 @@ final class Progress {
     /** A message gets one more tick for each so many bytes, before it counts as lost. */
     private static final long BYTES_PER_TICK = 512 * 1024;
 
-    /** A message that was not acknowledged yet, with its last index and the time that it may take. */
-    private record Sent(long lastIndex, long sizeBytes, long maxTicks) {}
+    /** The same while there are signs that entries arrive. Then the link may just be slow. */
+    private static final long SLOW_BYTES_PER_TICK = 8 * 1024;
+
+    /** A message that was not acknowledged yet, with its last index. */
+    private record Sent(long lastIndex, long sizeBytes) {}
 
     private final RaftOptions options;
     private long matchIndex = Snapshot.NOTHING.index();
@@ -112,9 +115,8 @@ final class Progress {
                 || options.acknowledgement().isBeforeSync() && inFlightBytes < options.windowBytes();
     }
 
-    /** A large message needs longer. If it were sent again meanwhile, its copies would only block the network. */
     void sent(long lastIndex, long sizeBytes) {
-        inFlight.add(new Sent(lastIndex, sizeBytes, options.electionTicks() + sizeBytes / BYTES_PER_TICK));
+        inFlight.add(new Sent(lastIndex, sizeBytes));
         inFlightBytes += sizeBytes;
         if (!isProbing) {
             nextIndex = lastIndex + 1;
@@ -125,7 +127,7 @@ final class Progress {
     void sentSnapshot(long index) {
         isProbing = true;
         forgetInFlight();
-        inFlight.add(new Sent(index, 0, options.electionTicks()));
+        inFlight.add(new Sent(index, 0));
     }
 
     void heard() {
@@ -202,7 +204,7 @@ final class Progress {
             lostTicks = 0;
         }
         unacknowledgedTicks = inFlight.isEmpty() ? 0 : unacknowledgedTicks + 1;
-        if (inFlight.isEmpty() || unacknowledgedTicks < inFlight.element().maxTicks) {
+        if (inFlight.isEmpty() || unacknowledgedTicks < maxTicks(inFlight.element())) {
             return;
         }
         unacknowledgedTicks = 0;
@@ -211,6 +213,12 @@ final class Progress {
             isProbing = true;
             nextIndex = matchIndex + 1;
         }
+    }
+
+    /** A large message needs longer. If it were sent again meanwhile, its copies would only block the network. */
+    private long maxTicks(Sent message) {
+        boolean isArriving = lostTicks < Math.min(options.stalledTicks(), unacknowledgedTicks);
+        return options.electionTicks() + message.sizeBytes / (isArriving ? SLOW_BYTES_PER_TICK : BYTES_PER_TICK);
     }
 
     /** One mark replaces a time for each entry. The result is never too small, and at most twice the true delay. */

@@ -30,6 +30,9 @@ public final class RaftGroup {
         LEADER
     }
 
+    /** How much faster the election timer runs while the leader is probably dead. */
+    private static final int HURRY = 3;
+
     private final MemberId self;
     private final RaftOptions options;
     private final RandomGenerator random;
@@ -67,6 +70,8 @@ public final class RaftGroup {
 
     private int quietTicks; // since the last message of a leader, or the last attempt to elect one
     private int timeoutTicks;
+    /** For so many ticks, the leader is probably dead. See {@link #disconnectedFrom}. */
+    private int hurriedTicks;
 
     private @Nullable Snapshot restored;
     private @Nullable Snapshot wanted;
@@ -357,7 +362,8 @@ public final class RaftGroup {
 
     /** Some time has passed. Returns false if {@link #step} would have nothing new to do because of that. */
     public boolean tick() {
-        quietTicks++;
+        quietTicks += hurriedTicks > 0 ? HURRY : 1;
+        hurriedTicks = Math.max(0, hurriedTicks - 1);
         log.readBuffer().tick();
         if (recovery != null && recovery.tick(isLed())) {
             recovery = null;
@@ -386,6 +392,16 @@ public final class RaftGroup {
     public void sendingTo(long node) {
         if (leadership != null) {
             leadership.sendingTo(node);
+        }
+    }
+
+    /**
+     * A node has closed its connection, as the operating system does when a process ends. If that node leads, this
+     * member waits only a part of the election timeout. A leader that lives ends the hurry with its next message.
+     */
+    public void disconnectedFrom(long node) {
+        if (role == Role.FOLLOWER && leader != null && leader.node() == node) {
+            hurriedTicks = 2 * options.electionTicks(); // time for several attempts
         }
     }
 
@@ -636,6 +652,7 @@ public final class RaftGroup {
         }
         follow(fromLeader.from());
         quietTicks = 0;
+        hurriedTicks = 0;
         if (recovery != null) {
             outbox.sendWhenStored(new Message.Recovering(self, fromLeader.from(), term(), recovery.nonce()));
         }

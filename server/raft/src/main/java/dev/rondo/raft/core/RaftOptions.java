@@ -16,9 +16,10 @@ public record RaftOptions(
         int maxMessagesInFlight,
         Acknowledgement acknowledgement,
         int recoveryTicks) {
-    /** The property is for tests that need a leader to stay on a busy machine. */
-    public static final RaftOptions DEFAULT =
-            new RaftOptions(Integer.getInteger("rondo.election-ticks", 10), 2, 256 * 1024, 16);
+
+    private static final int MIN_STALLED_HEARTBEATS = 10;
+
+    public static final RaftOptions DEFAULT = new RaftOptions(20, 2, 256 * 1024, 16);
 
     public RaftOptions {
         if (heartbeatTicks < 1 || electionTicks <= heartbeatTicks || maxMessageBytes < 1 || maxMessagesInFlight < 1) {
@@ -29,6 +30,11 @@ public record RaftOptions(
     /** Options for a group that acknowledges only synced entries. */
     public RaftOptions(int electionTicks, int heartbeatTicks, int maxMessageBytes, int maxMessagesInFlight) {
         this(electionTicks, heartbeatTicks, maxMessageBytes, maxMessagesInFlight, Acknowledgement.SYNCED, 0);
+    }
+
+    public RaftOptions withElectionTicks(int ticks) {
+        return new RaftOptions(
+                ticks, heartbeatTicks, maxMessageBytes, maxMessagesInFlight, acknowledgement, recoveryTicks);
     }
 
     public RaftOptions with(Acknowledgement newAcknowledgement, int newRecoveryTicks) {
@@ -43,22 +49,22 @@ public record RaftOptions(
 
     /** See {@link Flow#STALLED}. */
     int stalledTicks() {
-        return 2 * electionTicks;
+        return Math.max(electionTicks, MIN_STALLED_HEARTBEATS * heartbeatTicks);
     }
 
     /** See {@link Flow#BLOCKED}. The network needs a part of this time to replace a silent connection. */
     public int blockedTicks() {
-        return 8 * electionTicks;
+        return 4 * stalledTicks();
     }
 
     /** A member on {@link Probation} leaves the others this time to elect a leader. */
     int abstainTicks() {
-        return 8 * electionTicks;
+        return 4 * stalledTicks();
     }
 
     /** A follower is in sync if it has all that the leader had so many ticks ago. */
     int maxLagTicks() {
-        return 10 * electionTicks;
+        return 5 * stalledTicks();
     }
 
     /** The size of all messages in flight to a follower, if they are full. */

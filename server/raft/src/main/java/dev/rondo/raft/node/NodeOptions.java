@@ -60,9 +60,17 @@ public record NodeOptions(
 
     /** Options for a node that has all its data in one group. */
     public static NodeOptions ofOneGroup(Acknowledgement acknowledgement, long heapBytes) {
-        int recoveryTicks = Math.max(MIN_RECOVERY_TICKS, RECOVERY_ELECTIONS * DEFAULT.raft.electionTicks());
+
         int bytes = (int) Math.min(DEFAULT.maxUnappliedBytes, heapBytes / HEAP_FRACTION);
         return new NodeOptions(
-                1, DEFAULT.tick, DEFAULT.raft.with(acknowledgement, recoveryTicks), bytes, bytes, true, true);
+                1, DEFAULT.tick, DEFAULT.raft.with(acknowledgement, MIN_RECOVERY_TICKS), bytes, bytes, true, true);
+    }
+
+    /** The same options with another minimum time without a leader before an election. It is rounded up to ticks. */
+    public NodeOptions withElectionTimeout(Duration timeout) {
+        int ticks = Math.toIntExact(timeout.plus(tick).minusNanos(1).dividedBy(tick));
+        int recoveryTicks = raft.recoveryTicks() == 0 ? 0 : Math.max(raft.recoveryTicks(), RECOVERY_ELECTIONS * ticks);
+        RaftOptions changed = raft.withElectionTicks(ticks).with(raft.acknowledgement(), recoveryTicks);
+        return new NodeOptions(groups, tick, changed, keptLogBytes, maxUnappliedBytes, isLogOnDisk, tracksFollowers);
     }
 }

@@ -131,10 +131,19 @@ public final class RaftNode {
 
     /** See {@link RaftGroup#sendingTo}. */
     public void sendingTo(long node) {
+        tellAll(group -> group.sendingTo(node));
+    }
+
+    /** See {@link RaftGroup#disconnectedFrom}. */
+    public void disconnectedFrom(long node) {
+        tellAll(group -> group.disconnectedFrom(node));
+    }
+
+    private void tellAll(Consumer<RaftGroup> news) {
         later(() -> {
             for (GroupDriver driver : groups) {
                 if (driver != null) {
-                    driver.group().sendingTo(node);
+                    news.accept(driver.group());
                 }
             }
         });
@@ -362,13 +371,18 @@ public final class RaftNode {
         }
     }
 
-    /** Waits until there may be something to do. */
-    public void await() {
+    /** Sets what is called, on any thread, when a task comes for the raft thread. */
+    void wakeBy(Runnable action) {
+        mailbox.wakeBy(action);
+    }
+
+    /** The time until there is something to do, unless a task comes. */
+    long idleNs() {
         long waitNs = nextTickNs - nowNs();
         for (GroupDriver driver : groups) {
             waitNs = driver == null ? waitNs : Math.min(waitNs, driver.untilEntryNs());
         }
-        mailbox.await(waitNs);
+        return waitNs;
     }
 
     private void touchDueEntries() {

@@ -5,9 +5,9 @@ import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.SegmentHeader.Identity;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
@@ -36,6 +36,7 @@ public final class WriteAheadLog implements GroupStore {
     /** How many old bytes a write examines for each new one. With 2, old segments go faster than new ones come. */
     private static final int EXAMINED_FACTOR = 2;
 
+    private final NodeRuntime runtime;
     private final WalFolder folder;
     private final int segmentBytes;
     private final RandomGenerator random;
@@ -51,6 +52,7 @@ public final class WriteAheadLog implements GroupStore {
     private volatile Size size = new Size(0, 0);
 
     private WriteAheadLog(
+            NodeRuntime runtime,
             WalFolder folder,
             int segmentBytes,
             RandomGenerator random,
@@ -58,6 +60,7 @@ public final class WriteAheadLog implements GroupStore {
             SegmentHeader header,
             boolean isLogOnDisk)
             throws IOException {
+        this.runtime = runtime;
         this.folder = folder;
         this.segmentBytes = segmentBytes;
         this.random = random;
@@ -75,19 +78,27 @@ public final class WriteAheadLog implements GroupStore {
      * @throws CorruptWalException if the WAL lacks data that was on disk once. The node must not use its old identity
      * @throws IOException if the WAL belongs to another cluster or node, has another version, or can't be used
      */
-    public static WriteAheadLog open(Path folder, String cluster, long node) throws IOException {
-        return open(folder, cluster, node, false, WriteRetry.NEVER);
+    public static WriteAheadLog open(NodeRuntime runtime, Path folder, String cluster, long node) throws IOException {
+        return open(runtime, folder, cluster, node, false, WriteRetry.NEVER);
     }
 
     /** The same. With {@code isLogOnDisk}, {@link #groups} has no commands, and the caller uses {@link #read}. */
-    public static WriteAheadLog open(Path folder, String cluster, long node, boolean isLogOnDisk, WriteRetry retry)
+    public static WriteAheadLog open(
+            NodeRuntime runtime, Path folder, String cluster, long node, boolean isLogOnDisk, WriteRetry retry)
             throws IOException {
         WalFolder files = new RetryingFolder(DiskFolder.open(folder), retry);
-        return open(files, cluster, node, isLogOnDisk, SEGMENT_BYTES, new SecureRandom());
+        int segmentBytes = runtime.limit("wal-segment-bytes", SEGMENT_BYTES, 4096);
+        return open(runtime, files, cluster, node, isLogOnDisk, segmentBytes, runtime.secureRandom());
     }
 
     static WriteAheadLog open(
-            WalFolder folder, String cluster, long node, boolean isLogOnDisk, int segmentBytes, RandomGenerator random)
+            NodeRuntime runtime,
+            WalFolder folder,
+            String cluster,
+            long node,
+            boolean isLogOnDisk,
+            int segmentBytes,
+            RandomGenerator random)
             throws IOException {
         WalRecovery found = WalRecovery.read(folder);
         SegmentHeader newest = found.newest();
@@ -99,7 +110,7 @@ public final class WriteAheadLog implements GroupStore {
                     + " of cluster " + cluster);
         }
         SegmentHeader next = new SegmentHeader(identity, found.end(), random.nextLong());
-        WriteAheadLog log = new WriteAheadLog(folder, segmentBytes, random, found, next, isLogOnDisk);
+        WriteAheadLog log = new WriteAheadLog(runtime, folder, segmentBytes, random, found, next, isLogOnDisk);
         try {
             log.beginSegment(newest);
             log.sync();
@@ -241,9 +252,9 @@ public final class WriteAheadLog implements GroupStore {
     }
 
     private void sync() throws IOException {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         writer.sync();
-        fsyncNs.add(System.nanoTime() - startNs);
+        fsyncNs.add(runtime.nanoTime() - startNs);
         fsyncs.increment();
         index.noteFrame(writer.end());
         size = new Size(index.liveEntries(), index.liveBytes());

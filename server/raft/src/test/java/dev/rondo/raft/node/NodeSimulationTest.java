@@ -1,11 +1,13 @@
 package dev.rondo.raft.node;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.raft.node.NodeSimulation.Variant;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,13 +106,41 @@ class NodeSimulationTest {
         return root;
     }
 
-    /** Plays a schedule. One that fails is played again, to print its events. */
+    @Test
+    void aFailureCountsEvenIfItDoesNotRepeat() {
+        AssertionError failure = assertThrows(
+                AssertionError.class,
+                () -> playAndTrace(isTraced -> {
+                    assertTrue(isTraced, "broken");
+                    return "passed";
+                }));
+
+        assertTrue(failure.getMessage().contains("not deterministic"), failure::getMessage);
+    }
+
     private static NodeSimulation run(long seed, Variant variant) {
+        return playAndTrace(isTraced -> run(seed, variant, ALL, Set.of(), isTraced));
+    }
+
+    /** Plays a schedule. One that fails is played again to print its events, and must then fail in the same way. */
+    private static <T> T playAndTrace(Function<Boolean, T> play) {
+        AssertionError first;
         try {
-            return run(seed, variant, ALL, Set.of(), false);
-        } catch (RuntimeException | AssertionError e) {
-            return run(seed, variant, ALL, Set.of(), true);
+            return play.apply(false);
+        } catch (AssertionError e) {
+            first = e;
         }
+        String second = "passed";
+        try {
+            T unused = play.apply(true);
+        } catch (AssertionError traced) {
+            if (rootOf(traced).toString().equals(rootOf(first).toString())) {
+                throw traced;
+            }
+            second = "failed with " + traced.getMessage();
+        }
+        throw new AssertionError(
+                first.getMessage() + "\nThe simulation is not deterministic: a second run " + second, first);
     }
 
     private static NodeSimulation run(

@@ -136,7 +136,7 @@ class OneGroupTest {
         write(1);
         cluster.runFor(100);
         write(1);
-        cluster.runUntil("the end of the term", 500, term::isOver);
+        cluster.runUntil("the end of the term", 1000, term::isOver);
         followers.forEach(SimulatedNode::start);
         assertAllHave(2);
     }

@@ -11,6 +11,7 @@ import dev.rondo.raft.core.RaftOptions;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -91,7 +92,7 @@ class RaftThreadTest {
             Network network = RaftThreadTest.this::deliver;
             Environment outside = new Environment(store, writer, network, System::nanoTime, new Random());
             raft = new RaftNode(group -> id, OPTIONS, outside, this);
-            thread = new RaftThread(raft);
+            thread = new RaftThread(NodeRuntime.system(), raft);
             thread.start();
         }
 

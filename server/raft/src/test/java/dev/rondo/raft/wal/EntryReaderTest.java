@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.StoredState;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ class EntryReaderTest {
     Path folder;
 
     private WriteAheadLog open() throws IOException {
-        return WriteAheadLog.open(DiskFolder.open(folder), "cluster", 7, true, SEGMENT_BYTES, new Random(1));
+        return WriteAheadLog.open(
+                NodeRuntime.system(), DiskFolder.open(folder), "cluster", 7, true, SEGMENT_BYTES, new Random(1));
     }
 
     private WriteAheadLog filled() throws IOException {

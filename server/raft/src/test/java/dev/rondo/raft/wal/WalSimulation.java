@@ -8,6 +8,7 @@ import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +90,8 @@ final class WalSimulation {
                 folder.failAfter(1 + random.nextInt(12));
             }
             try {
-                WriteAheadLog log = WriteAheadLog.open(folder, "cluster", 7, false, SEGMENT_BYTES, random);
+                WriteAheadLog log =
+                        WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, false, SEGMENT_BYTES, random);
                 check(log, possible);
                 restarts++;
                 return log;

@@ -7,6 +7,7 @@ import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.StoredState;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ class WriteAheadLogDamageTest {
     private WriteAheadLog log;
 
     private static WriteAheadLog open(SimulatedFolder folder) throws IOException {
-        return WriteAheadLog.open(folder, "cluster", 7, false, SEGMENT_BYTES, new Random(1));
+        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, false, SEGMENT_BYTES, new Random(1));
     }
 
     @BeforeEach

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.StoredState;
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class WriteAheadLogTest {
     private final SimulatedFolder folder = new SimulatedFolder();
 
     private WriteAheadLog open() throws IOException {
-        return WriteAheadLog.open(folder, "cluster", 7, false, SEGMENT_BYTES, random);
+        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, false, SEGMENT_BYTES, random);
     }
 
     private static List<GroupStore.Change> entries(int group, int from, int to) {
@@ -52,13 +53,13 @@ class WriteAheadLogTest {
         List<GroupStore.Change> records = new ArrayList<>(List.of(founded(3), founded(4)));
         records.addAll(entries(3, 1, 100));
         MemberId self;
-        try (WriteAheadLog log = WriteAheadLog.open(path, "cluster", 7)) {
+        try (WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), path, "cluster", 7)) {
             self = log.self();
             assertEquals(Map.of(), log.groups());
             log.write(records);
             log.write(List.of(checkpoint(3, 90), entry(4, 1, "x".repeat(3_000_000))));
         }
-        try (WriteAheadLog log = WriteAheadLog.open(path, "cluster", 7)) {
+        try (WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), path, "cluster", 7)) {
             assertEquals(self, log.self());
             Map<Integer, StoredState> groups = log.groups();
             assertEquals(10, groups.get(3).entries().size());
@@ -88,21 +89,26 @@ class WriteAheadLogTest {
     void theLogOfAnotherNodeOrClusterIsRefused() throws IOException {
         open().close();
         IOException node = assertThrows(
-                IOException.class, () -> WriteAheadLog.open(folder, "cluster", 8, false, SEGMENT_BYTES, random));
+                IOException.class,
+                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 8, false, SEGMENT_BYTES, random));
         assertEquals(
                 "The Raft log in simulated belongs to node 7 of cluster cluster, not to node 8 of cluster cluster",
                 node.getMessage());
-        assertThrows(IOException.class, () -> WriteAheadLog.open(folder, "other", 7, false, SEGMENT_BYTES, random));
+        assertThrows(
+                IOException.class,
+                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "other", 7, false, SEGMENT_BYTES, random));
         open().close();
     }
 
     @Test
     void theIdOfAClusterHasALimit() throws IOException {
-        WriteAheadLog.open(new SimulatedFolder(), "x".repeat(256), 7, false, SEGMENT_BYTES, random)
+        WriteAheadLog.open(
+                        NodeRuntime.system(), new SimulatedFolder(), "x".repeat(256), 7, false, SEGMENT_BYTES, random)
                 .close();
         assertThrows(
                 IllegalArgumentException.class,
-                () -> WriteAheadLog.open(folder, "x".repeat(257), 7, false, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(
+                        NodeRuntime.system(), folder, "x".repeat(257), 7, false, SEGMENT_BYTES, random));
         assertEquals(List.of(), folder.names());
     }
 
@@ -218,8 +224,9 @@ class WriteAheadLogTest {
             folder.capacity(room[0]);
             return true;
         });
-        WriteAheadLog.open(tight, "cluster", 7, false, SEGMENT_BYTES, random).write(List.of(founded(1)));
-        WriteAheadLog log = WriteAheadLog.open(tight, "cluster", 7, false, SEGMENT_BYTES, random);
+        WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, false, SEGMENT_BYTES, random)
+                .write(List.of(founded(1)));
+        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, false, SEGMENT_BYTES, random);
         for (int i = 1; i <= 300; i++) {
             log.write(entries(1, i, i));
         }
@@ -236,7 +243,7 @@ class WriteAheadLogTest {
             folder.heal();
             return true;
         });
-        WriteAheadLog log = WriteAheadLog.open(healing, "cluster", 7, false, 1 << 20, random);
+        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), healing, "cluster", 7, false, 1 << 20, random);
         folder.failAfter(2); // the force after the write
 
         assertThrows(IOException.class, () -> log.write(List.of(founded(1))));
@@ -269,7 +276,8 @@ class WriteAheadLogTest {
     void theRemainsOfADeletedFileAreNotRead() throws IOException {
         open().close();
         SimulatedFolder deleted = folder.copy();
-        WriteAheadLog old = WriteAheadLog.open(deleted, "cluster", 7, false, SEGMENT_BYTES, random);
+        WriteAheadLog old =
+                WriteAheadLog.open(NodeRuntime.system(), deleted, "cluster", 7, false, SEGMENT_BYTES, random);
         old.write(List.of(founded(1)));
         old.write(List.of(entry(1, 1, "old")));
         old.write(List.of(entry(1, 2, "old")));
@@ -325,7 +333,8 @@ class WriteAheadLogTest {
             damaged.delete(name);
             CorruptWalException refusal = assertThrows(
                     CorruptWalException.class,
-                    () -> WriteAheadLog.open(damaged, "cluster", 7, false, SEGMENT_BYTES, random));
+                    () -> WriteAheadLog.open(
+                            NodeRuntime.system(), damaged, "cluster", 7, false, SEGMENT_BYTES, random));
             assertTrue(refusal.getMessage().contains("new member"), refusal.getMessage());
         }
     }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
@@ -30,7 +31,8 @@ class EntryTest {
     private static final byte[] KEY = Ascii.bytes("key:000000000001");
     private static final Limits LIMITS = Limits.DEFAULT;
 
-    private final Slot slot = Locked.lock(new Slot(0, 7, new TrackingTable(), new MemoryUse(), new SlotIndexes()));
+    private final Slot slot = Locked.lock(new Slot(
+            0, 7, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes()));
 
     enum Shape {
         LIST,

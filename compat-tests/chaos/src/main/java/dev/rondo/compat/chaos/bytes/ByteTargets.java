@@ -3,6 +3,7 @@ package dev.rondo.compat.chaos.bytes;
 import dev.rondo.lua.Prototype;
 import dev.rondo.lua.SyntaxError;
 import dev.rondo.membership.group.BusParsers;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.AclFile;
 import dev.rondo.server.acl.AclRules;
 import dev.rondo.server.acl.RuleException;
@@ -215,7 +216,7 @@ public final class ByteTargets {
     }
 
     private static void loadLibrary(byte[] input) throws ScriptException {
-        new FunctionLibraries(() -> 0).load(input, false);
+        new FunctionLibraries(NodeRuntime.system(), () -> 0).load(input, false);
     }
 
     /** Applies rules of ACL SETUSER, one per line. The description of the user must create the same user again. */

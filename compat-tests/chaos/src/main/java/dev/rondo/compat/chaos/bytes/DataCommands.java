@@ -1,5 +1,6 @@
 package dev.rondo.compat.chaos.bytes;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.CommandCatalog;
 import dev.rondo.server.acl.KeyAccesses;
 import dev.rondo.server.bootstrap.AllTypes;
@@ -36,7 +37,7 @@ final class DataCommands {
     private SplittableRandom random = new SplittableRandom(1);
     private final CommandTable table = new CommandTable(Commands.ofData(() -> MAX_STRING_BYTES));
     private final CommandStats stats = new CommandStats(table.size());
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, AllTypes.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, AllTypes.TYPES);
     private final Slot slot = databases.get(0).slotOf(TAG);
     private final ReplyWriter reply = new ReplyWriter();
     private final Call call = new Call(

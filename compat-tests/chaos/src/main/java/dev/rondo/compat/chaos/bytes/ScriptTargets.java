@@ -1,5 +1,6 @@
 package dev.rondo.compat.chaos.bytes;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.scripting.Interpreter;
@@ -39,7 +40,7 @@ final class ScriptTargets {
         return thread;
     });
 
-    private final Interpreter interpreter = Interpreter.forScripts();
+    private final Interpreter interpreter = Interpreter.forScripts(NodeRuntime.system());
     private final DataCommands commands;
     private final Script calls;
     private long endNs;

@@ -1,16 +1,28 @@
 package dev.rondo.compat.chaos.fault;
 
+import static java.net.HttpURLConnection.HTTP_BAD_REQUEST;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.rondo.compat.checks.cluster.ClusterUnderTest;
+import dev.rondo.compat.checks.cluster.ClusterView;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.cluster.Port;
 import dev.rondo.compat.testkit.ClockedNode;
-import dev.rondo.compat.testkit.ReplicaCheck;
-import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.SlotOwners;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.bootstrap.process.FreePorts;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -28,22 +40,17 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The processes of a run. There is a fixed number of places, each with an address, and some of them hold a running
- * node. A node is identified by its place. For the scheduler's thread, except {@link #members}, {@link #placeOf} and
- * {@link #connect}, which are thread-safe.
+ * node. A node is identified by its place. For the scheduler's thread, except the methods of {@link ClusterUnderTest},
+ * which are thread-safe.
  */
-public final class ChaosCluster implements AutoCloseable {
+public final class ChaosCluster implements ClusterUnderTest, AutoCloseable {
     /** Number of slots of every cluster. */
     public static final int SLOTS = 16384;
-    /** With these directives, the nodes form a replicated server. */
-    public static final List<String> REPLICATED = List.of("--cluster-enabled", "no", "--enable-debug-command", "yes");
 
-    private static final Duration LOOK = Duration.ofMillis(200);
     private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(60);
     private static final int CONTROL_TIMEOUT_MS = 3000;
     private static final long THREADS_PRINTED_NS = 2_000_000_000L;
@@ -59,6 +66,7 @@ public final class ChaosCluster implements AutoCloseable {
 
     private final boolean isRaft;
     private final boolean isReplicated;
+    private final ClusterView view;
     private volatile List<Integer> members = List.of();
     private int folders;
 
@@ -87,7 +95,13 @@ public final class ChaosCluster implements AutoCloseable {
         this.directives = directives;
         this.disks = disks;
         this.isRaft = directives.contains("raft");
-        this.isReplicated = isReplicated(directives);
+        this.isReplicated = Collections.indexOfSubList(directives, List.of("--cluster-enabled", "no")) >= 0;
+        // The view treats the modes async and replica alike.
+        this.view = new ClusterView(
+                this,
+                NodeRuntime.system(),
+                isReplicated ? Form.REPLICATED : Form.SHARDED,
+                isRaft ? Mode.RAFT : Mode.ASYNC);
         this.processes = new ServerProcess[places];
         for (int place = 0; place < places; place++) {
             placeByAddress.put(network.host(place) + ":" + network.port(place), place);
@@ -104,12 +118,12 @@ public final class ChaosCluster implements AutoCloseable {
         return processes.length;
     }
 
-    /** Places of the nodes that should be running now. Thread-safe. */
+    @Override
     public List<Integer> members() {
         return members;
     }
 
-    /** Returns the place with this address, or -1 if there is none. Thread-safe. */
+    @Override
     public int placeOf(String address) {
         return placeByAddress.getOrDefault(address, -1);
     }
@@ -144,7 +158,10 @@ public final class ChaosCluster implements AutoCloseable {
         command.addAll(List.of("--dir", data(place, folder).toString(), "--join", seeds));
         command.addAll(
                 List.of(isReplicated ? "--replica-port" : "--gateway-port", Integer.toString(secondPort(place))));
-        command.addAll(SlotOwners.DIRECTIVE);
+        command.addAll(List.of("--metrics-port", Integer.toString(metricsPort(place))));
+        if (Collections.indexOfSubList(directives, SlotOwners.DIRECTIVE) < 0) {
+            command.addAll(SlotOwners.DIRECTIVE);
+        }
         command.addAll(directives);
         try {
             Files.createDirectories(folder);
@@ -176,24 +193,9 @@ public final class ChaosCluster implements AutoCloseable {
         return isRaft;
     }
 
-    /** Whether nodes with these directives form a replicated server. */
-    public static boolean isReplicated(List<String> directives) {
-        return Collections.indexOfSubList(directives, REPLICATED) >= 0;
-    }
-
     /** Whether the nodes form a replicated server, and not a sharded cluster. */
     public boolean isReplicated() {
         return isReplicated;
-    }
-
-    /** The ports at which clients write. */
-    public List<Port> ports() {
-        return isReplicated ? List.of(Port.MAIN) : List.of(Port.MAIN, Port.GATEWAY);
-    }
-
-    /** The port at which each node answers for all keys. */
-    public Port plainPort() {
-        return isReplicated ? Port.MAIN : Port.GATEWAY;
     }
 
     boolean hasDisks() {
@@ -315,7 +317,8 @@ public final class ChaosCluster implements AutoCloseable {
         return connect(place, Port.MAIN, timeoutMs);
     }
 
-    RespConnection connect(int place, Port port, int timeoutMs) {
+    @Override
+    public RespConnection connect(int place, Port port, int timeoutMs) {
         return RespConnection.to(new InetSocketAddress(network.host(place), portNumber(place, port)), timeoutMs);
     }
 
@@ -328,148 +331,61 @@ public final class ChaosCluster implements AutoCloseable {
         return RondoNodes.gatewayPort(network.port(place));
     }
 
-    /** Opens a connection that reads the node's own copy of the data. Thread-safe. */
-    public RespConnection connectToCopy(int place, int timeoutMs) {
-        if (isReplicated) {
-            return RespConnection.to(new InetSocketAddress(network.host(place), secondPort(place)), timeoutMs);
-        }
-        RespConnection connection = connect(place, timeoutMs);
+    /** The nodes have no console, so its port is free. */
+    private int metricsPort(int place) {
+        return network.port(place) + FreePorts.CONSOLE_OFFSET;
+    }
+
+    @Override
+    public Page get(int place, String path, int timeoutMs) {
+        URI uri = URI.create("http://" + network.host(place) + ":" + metricsPort(place) + path);
         try {
-            connection.command("READONLY");
-            return connection;
-        } catch (UncheckedIOException e) {
-            connection.close();
-            throw e;
+            HttpURLConnection http = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            http.setConnectTimeout(timeoutMs);
+            http.setReadTimeout(timeoutMs);
+            http.setRequestProperty("Connection", "close");
+            int status = http.getResponseCode();
+            try (InputStream body = status < HTTP_BAD_REQUEST ? http.getInputStream() : http.getErrorStream()) {
+                return new Page(status, body == null ? "" : new String(body.readAllBytes(), UTF_8).strip());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     // ---- state of the cluster ----
 
-    /**
-     * Waits until the cluster is whole and stays whole for a while, because a fault may be noticed late. The cluster is
-     * whole when all members agree on one slot table, the table spreads the slots evenly, and every copy is complete.
-     * With Raft, it is enough that every node serves some slots.
-     *
-     * @param lasting how long the cluster must stay whole
-     * @return null, or what is still wrong after the timeout
-     */
+    /** What clients can find out about the cluster. */
+    public ClusterView view() {
+        return view;
+    }
+
+    /** See {@link ClusterView#awaitWhole(Duration, Duration)}. */
     public @Nullable String awaitWhole(Duration timeout, Duration lasting) {
-        return awaitWhole(timeout, lasting, LOOK);
+        return withEndedNodes(view.awaitWhole(timeout, lasting));
     }
 
-    /**
-     * Like {@link #awaitWhole(Duration, Duration)}, with a given interval between checks. A check makes the nodes
-     * examine all their slots, and clients have to wait meanwhile.
-     */
+    /** See {@link ClusterView#awaitWhole(Duration, Duration, Duration)}. */
     public @Nullable String awaitWhole(Duration timeout, Duration lasting, Duration interval) {
-        try {
-            Awaitility.await()
-                    .atMost(timeout)
-                    .during(lasting)
-                    .pollDelay(Duration.ZERO)
-                    .pollInterval(interval)
-                    .until(() -> flaw() == null);
-            return null;
-        } catch (ConditionTimeoutException e) {
-            String flaw = flaw();
-            return flaw == null ? "it becomes whole again and again, but not for " + lasting : flaw;
-        }
+        return withEndedNodes(view.awaitWhole(timeout, lasting, interval));
     }
 
-    /** Returns why the cluster is not whole, or null if it is. */
-    private @Nullable String flaw() {
-        for (int place : members) {
-            if (!process(place).isAlive()) {
-                return "node " + place + " has ended by itself: "
-                        + process(place).tail();
-            }
-        }
-        return isReplicated ? new GroupCheck(this).flaw() : flawOfShards();
+    private @Nullable String withEndedNodes(@Nullable String flaw) {
+        return flaw == null ? null : flaw + endedNodes();
     }
 
-    private @Nullable String flawOfShards() {
-        List<List<Integer>> agreed = List.of();
-        long primary = 0;
-        long inSync = 0;
-        int replicas = 0;
-        for (int place : members) {
-            try (RespConnection connection = connect(place, CONTROL_TIMEOUT_MS)) {
-                Map<String, String> facts = facts(connection.command("CLUSTER", "INFO"));
-                facts.putAll(facts(connection.command("INFO", "cluster")));
-                if (!facts.getOrDefault("cluster_state", "").equals("ok")) {
-                    return "node " + place + ": cluster_state is " + facts.get("cluster_state");
-                }
-                long moving = number(facts, "cluster_slots_moving") + number(facts, "cluster_slots_incomplete");
-                if (moving > 0 || number(facts, "cluster_known_nodes") != members.size()) {
-                    return "node " + place + ": " + facts;
-                }
-                primary += number(facts, "cluster_slots_primary");
-                inSync += number(facts, "cluster_slots_replica");
-                replicas = replicas(connection.command("CONFIG", "GET", "replicas"));
-                List<List<Integer>> owners = owners(connection);
-                if (!agreed.isEmpty() && !agreed.equals(owners)) {
-                    return "node " + place + " has another table than the nodes before it";
-                }
-                agreed = owners;
-            } catch (UncheckedIOException | IllegalStateException e) {
-                return "node " + place + ": " + e.getMessage();
-            }
-        }
-        if (primary != SLOTS || inSync != (long) SLOTS * Math.min(replicas, members.size() - 1)) {
-            return primary + " slots have a primary and " + inSync + " a complete replica";
-        }
-        return spreadFlaw(agreed);
+    /** The last output of each member that has ended by itself. Empty if there is none. */
+    public String endedNodes() {
+        return members.stream()
+                .filter(place -> !process(place).isAlive())
+                .map(place -> "\nnode " + place + " has ended by itself: "
+                        + process(place).tail())
+                .collect(Collectors.joining());
     }
 
-    /** The replicas of each slot, by the reply to CONFIG GET. A Raft group has three or five voters. */
-    private int replicas(Reply configured) {
-        int replicas = Integer.parseInt(configured.asTexts().get(1));
-        return isRaft ? RondoCluster.raftVoters(replicas) - 1 : replicas;
-    }
-
-    private @Nullable String spreadFlaw(List<List<Integer>> owners) {
-        Map<Integer, Integer> slotsOf = new HashMap<>();
-        owners.forEach(list -> slotsOf.merge(list.get(0), 1, Integer::sum));
-        int share = SLOTS / members.size();
-        boolean even = slotsOf.size() == members.size()
-                && (isRaft || slotsOf.values().stream().allMatch(slots -> slots == share || slots == share + 1));
-        return even ? null : "the slots are not spread evenly: " + slotsOf;
-    }
-
-    /** Places of the owners of each slot, the primary first, according to the first member. */
+    /** See {@link ClusterView#owners}. */
     public List<List<Integer>> owners() {
-        if (isReplicated) {
-            return Collections.nCopies(SLOTS, new GroupCheck(this).primaryFirst());
-        }
-        try (RespConnection connection = connect(members.get(0), CONTROL_TIMEOUT_MS)) {
-            return owners(connection);
-        }
-    }
-
-    private List<List<Integer>> owners(RespConnection connection) {
-        List<List<Integer>> owners = SlotOwners.ask(connection, this::placeOf);
-        int lost = owners.indexOf(List.of());
-        if (lost >= 0) {
-            throw new IllegalStateException("slot " + lost + " is not served");
-        }
-        return owners;
-    }
-
-    /**
-     * Describes how copies of slots differ, or returns null if they don't. See {@link ReplicaCheck#difference}. With
-     * Raft, all copies become equal when no client writes. So copies that can't be compared are reported too.
-     */
-    public @Nullable String differenceOfCopies(Duration patience) {
-        if (isReplicated) {
-            return new GroupCheck(this).difference(patience);
-        }
-        try (ReplicaCheck check =
-                new ReplicaCheck(members.stream().map(this::process).toList())) {
-            int replicas = isRaft
-                    ? Math.min(replicas(process(members.get(0)).ask("CONFIG", "GET", "replicas")), members.size() - 1)
-                    : 0;
-            return check.difference(SLOTS * replicas, patience);
-        }
+        return view.owners();
     }
 
     /** Number of keys in each slot, according to its primary. */
@@ -491,21 +407,6 @@ public final class ChaosCluster implements AutoCloseable {
             }
         }
         return counts;
-    }
-
-    private static Map<String, String> facts(Reply info) {
-        Map<String, String> facts = new HashMap<>();
-        for (String line : info.asText().split("\r\n")) {
-            int colon = line.indexOf(':');
-            if (line.startsWith("cluster_") && colon > 0) {
-                facts.put(line.substring(0, colon), line.substring(colon + 1));
-            }
-        }
-        return facts;
-    }
-
-    private static long number(Map<String, String> facts, String name) {
-        return Long.parseLong(facts.getOrDefault(name, "0"));
     }
 
     /**

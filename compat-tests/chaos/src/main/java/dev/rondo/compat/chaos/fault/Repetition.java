@@ -1,9 +1,13 @@
 package dev.rondo.compat.chaos.fault;
 
+import dev.rondo.compat.checks.ClusterChecks;
+import dev.rondo.compat.checks.fault.Fault;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.checks.fault.Faults;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.function.LongPredicate;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +22,7 @@ public final class Repetition implements Agenda {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final ChaosCluster cluster;
-    private final LongPredicate areSlotsServedSince;
+    private final ClusterChecks checks;
     private final FaultKind kind;
     private final int times;
     private final Duration freeze;
@@ -28,19 +32,13 @@ public final class Repetition implements Agenda {
     /**
      * Prepares the faults.
      *
-     * @param areSlotsServedSince whether all slots accepted writes that began after a time, as {@link System#nanoTime}
      * @param kind {@code KILL}, {@code KILL_CUT_OFF}, {@code KILL_ALL}, {@code HANG} or {@code ISOLATE}
      * @param freeze duration of {@code HANG} and {@code ISOLATE}
      */
     public Repetition(
-            ChaosCluster cluster,
-            LongPredicate areSlotsServedSince,
-            FaultKind kind,
-            int times,
-            Duration freeze,
-            long seed) {
+            ChaosCluster cluster, ClusterChecks checks, FaultKind kind, int times, Duration freeze, long seed) {
         this.cluster = cluster;
-        this.areSlotsServedSince = areSlotsServedSince;
+        this.checks = checks;
         this.kind = kind;
         this.times = times;
         this.freeze = freeze;
@@ -53,40 +51,47 @@ public final class Repetition implements Agenda {
     }
 
     @Override
-    public @Nullable Fault next() {
-        return number == times ? null : new Fault(++number, kind, System.nanoTime());
+    public @Nullable FaultKind next() {
+        return number++ < times ? kind : null;
     }
 
     @Override
-    public void run(Fault fault) {
+    public void run(FaultKind next) {
         int victim = cluster.isReplicated()
                 ? cluster.owners().get(0).get(0)
                 : cluster.members().get(random.nextInt(cluster.members().size()));
-        if (kind == FaultKind.KILL) {
-            fault.strikes(Set.of(victim), "node " + victim);
-            cluster.kill(victim);
-            awaitAcceptedWrites(fault);
-            cluster.restart(victim);
-        } else if (kind == FaultKind.KILL_CUT_OFF) {
-            Scheduler.killCutOff(cluster, fault, victim);
-            awaitAcceptedWrites(fault);
-            cluster.restart(victim);
-        } else if (kind == FaultKind.KILL_ALL) {
-            cluster.restart(Scheduler.killAll(cluster, fault));
-            awaitAcceptedWrites(fault);
-        } else if (kind == FaultKind.ISOLATE) {
-            fault.strikes(Set.copyOf(cluster.members()), "node " + victim + " for " + freeze.toMillis() + " ms");
-            Scheduler.cutOff(cluster, victim);
-            awaitEndOf(fault);
-            cluster.network().heal();
-            awaitAcceptedWrites(fault);
-        } else {
-            fault.strikes(Set.of(victim), "node " + victim + " for " + freeze.toMillis() + " ms");
-            cluster.pause(victim);
-            fault.stopsVictims();
-            awaitEndOf(fault);
-            cluster.resume(victim);
-            awaitAcceptedWrites(fault);
+        Faults faults = checks.faults();
+        String lasting = "node " + victim + " for " + freeze.toMillis() + " ms";
+        switch (next) {
+            case KILL -> {
+                awaitAcceptedWrites(Scheduler.kill(cluster, faults, next, victim, ""));
+                cluster.restart(victim);
+            }
+            case KILL_CUT_OFF -> {
+                awaitAcceptedWrites(Scheduler.killCutOff(cluster, faults, victim));
+                cluster.restart(victim);
+            }
+            case KILL_ALL -> {
+                Fault fault = Scheduler.killAll(cluster, faults, next);
+                cluster.restart(List.copyOf(fault.victims()));
+                awaitAcceptedWrites(fault);
+            }
+            case ISOLATE -> {
+                Fault fault = faults.begin(next, Set.of(victim), 0, lasting);
+                Scheduler.cutOff(cluster, victim);
+                awaitEndOf(fault);
+                cluster.network().heal();
+                awaitAcceptedWrites(fault);
+            }
+            case HANG -> {
+                Fault fault = faults.begin(next, Set.of(victim), 0, lasting);
+                cluster.pause(victim);
+                fault.strike();
+                awaitEndOf(fault);
+                cluster.resume(victim);
+                awaitAcceptedWrites(fault);
+            }
+            default -> throw new IllegalArgumentException(next + " can't be repeated");
         }
     }
 
@@ -95,15 +100,13 @@ public final class Repetition implements Agenda {
                 .atMost(freeze.plus(PATIENCE))
                 .pollInterval(POLL)
                 .until(() -> System.nanoTime() - fault.beginNs() >= freeze.toNanos());
-        fault.ends(System.nanoTime());
+        fault.end();
     }
 
     private void awaitAcceptedWrites(Fault fault) {
         try {
-            Awaitility.await()
-                    .atMost(PATIENCE)
-                    .pollInterval(POLL)
-                    .until(() -> areSlotsServedSince.test(fault.struckNs()));
+            Awaitility.await().atMost(PATIENCE).pollInterval(POLL).until(() -> checks.probes()
+                    .areServedSince(fault.struckNs()));
         } catch (ConditionTimeoutException e) {
             throw new IllegalStateException("not every slot takes writes again within " + PATIENCE, e);
         }

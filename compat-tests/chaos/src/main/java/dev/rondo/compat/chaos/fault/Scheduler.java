@@ -1,8 +1,15 @@
 package dev.rondo.compat.chaos.fault;
 
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.Fault;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.checks.fault.Faults;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,11 +24,26 @@ import org.jspecify.annotations.Nullable;
  * faults together can kill all owners of a slot. For one thread.
  */
 public final class Scheduler implements Agenda {
+    /** The faults that need a file system of its own for each node. */
+    public static final Set<FaultKind> OF_DISKS = Set.of(FaultKind.POWER_CUT, FaultKind.FULL_DISK);
+
+    private static final Set<FaultKind> ONLY_SIMULATED = Set.of(
+            FaultKind.LOST_DISK,
+            FaultKind.SLOW_DISK,
+            FaultKind.BACKUP,
+            FaultKind.CUT_LINK,
+            FaultKind.ONE_WAY_LINK,
+            FaultKind.SLOW_LINK,
+            FaultKind.LARGE_PACKETS_LOST);
     private static final int MIN_RING = 4; // three nodes in a ring all reach each other
     private static final long UNNOTICED_MS = 700;
+    /** A node reads the offset of its clock from a file, within this time. */
+    private static final long CLOCK_READ_MS = 500;
+
     private static final Duration CALM = Duration.ofSeconds(3);
 
     private final ChaosCluster cluster;
+    private final Faults faults;
     private final Network network;
     private final Set<FaultKind> kinds;
     private final int maxFaults;
@@ -30,12 +52,11 @@ public final class Scheduler implements Agenda {
     private final Duration wholeTimeout;
     private final SplittableRandom random;
     private int number;
-    /** Time until which versions may be ahead of all clocks, after the jump of a clock. */
-    private long versionsAheadUntilNs = System.nanoTime();
 
     /**
      * Prepares a cluster's faults.
      *
+     * @param faults where each fault is noted
      * @param kinds the kinds of faults to choose from
      * @param maxFaults the agenda ends after this number of faults
      * @param usualNodes number of nodes at the start; at times the cluster has one more or one less
@@ -43,6 +64,7 @@ public final class Scheduler implements Agenda {
      */
     public Scheduler(
             ChaosCluster cluster,
+            Faults faults,
             Set<FaultKind> kinds,
             int maxFaults,
             int usualNodes,
@@ -50,6 +72,7 @@ public final class Scheduler implements Agenda {
             Duration wholeTimeout,
             long seed) {
         this.cluster = cluster;
+        this.faults = faults;
         this.network = cluster.network();
         this.kinds = kinds;
         this.maxFaults = maxFaults;
@@ -57,6 +80,21 @@ public final class Scheduler implements Agenda {
         this.usualNodes = usualNodes;
         this.leastNodes = leastNodes;
         this.random = new SplittableRandom(seed);
+    }
+
+    /**
+     * The faults that real nodes can get, and after which the cluster can be whole again. Without a Raft log, the nodes
+     * have at most an AOF that lacks the last writes.
+     */
+    public static Set<FaultKind> kindsFor(Form form, Mode mode, boolean hasAof) {
+        Set<FaultKind> all = EnumSet.complementOf(EnumSet.copyOf(ONLY_SIMULATED));
+        if (!form.hasRaftLog(mode)) {
+            all.removeAll(Set.of(FaultKind.KILL_ALL, FaultKind.POWER_CUT));
+            if (!hasAof) {
+                all.remove(FaultKind.FULL_DISK);
+            }
+        }
+        return all;
     }
 
     @Override
@@ -71,7 +109,7 @@ public final class Scheduler implements Agenda {
 
     /** Chooses one of the faults that are possible now. */
     @Override
-    public @Nullable Fault next() {
+    public @Nullable FaultKind next() {
         if (number == maxFaults) {
             return null;
         }
@@ -84,7 +122,8 @@ public final class Scheduler implements Agenda {
         if (possible.isEmpty()) {
             throw new IllegalStateException("none of the faults " + kinds + " is possible with " + cluster.members());
         }
-        return new Fault(++number, possible.get(random.nextInt(possible.size())), System.nanoTime());
+        number++;
+        return possible.get(random.nextInt(possible.size()));
     }
 
     private boolean isPossible(FaultKind kind) {
@@ -98,73 +137,64 @@ public final class Scheduler implements Agenda {
     }
 
     @Override
-    public void run(Fault fault) {
-        switch (fault.kind()) {
-            case KILL -> killAndRestart(fault);
-            case LATE_RETURN -> lateReturn(fault);
+    public void run(FaultKind kind) {
+        switch (kind) {
+            case KILL -> killAndRestart();
+            case LATE_RETURN -> lateReturn();
             case KILL_CUT_OFF -> {
                 int victim = anyMember();
-                killCutOff(cluster, fault, victim);
+                killCutOff(cluster, faults, victim);
                 pause(200, 5000);
                 cluster.restart(victim);
             }
-            case KILL_ALL -> {
-                List<Integer> victims = killAll(cluster, fault);
-                pause(0, 2000);
-                cluster.restart(victims);
-            }
-            case POWER_CUT -> {
-                List<Integer> victims = killAll(cluster, fault);
-                victims.forEach(cluster::cutPower);
-                pause(0, 2000);
-                cluster.restart(victims);
-            }
-            case FULL_DISK -> {
-                int victim = anyMember();
-                fault.strikes(Set.of(victim), "node " + victim);
-                cluster.fillDisk(victim);
-                pause(1000, 5000);
-                cluster.freeDisk(victim);
-                long freedNs = System.nanoTime();
-                pause(2000); // The node may be stopping after a failed write.
-                if (cluster.hasEnded(victim)) {
-                    cluster.restart(victim);
-                } else {
-                    fault.ends(freedNs);
+            case KILL_ALL, POWER_CUT -> {
+                List<Integer> victims =
+                        List.copyOf(killAll(cluster, faults, kind).victims());
+                if (kind == FaultKind.POWER_CUT) {
+                    victims.forEach(cluster::cutPower);
                 }
+                pause(0, 2000);
+                cluster.restart(victims);
             }
-            case KILL_WHILE_JOINING -> killWhileJoining(fault);
-            case HANG -> freeze(fault, 1000, 10_000);
-            case PAUSE -> freeze(fault, 500, 950);
+            case FULL_DISK -> fillDisk();
+            case KILL_WHILE_JOINING -> killWhileJoining();
+            case HANG -> freeze(kind, 1000, 10_000);
+            case PAUSE -> freeze(kind, 500, 950);
             case STOP -> {
                 int victim = anyMember();
-                fault.strikes(Set.of(victim), "node " + victim);
+                begin(kind, victim, "");
                 cluster.stop(victim);
                 pause(0, 3000);
                 cluster.restart(victim);
             }
-            case ROLLING_RESTART -> rollingRestart(fault);
-            case JOIN -> {
-                int place = freePlace();
-                fault.strikes(Set.of(), "node " + place);
-                cluster.launchNew(place);
-                cluster.awaitPong(place);
-            }
+            case ROLLING_RESTART -> rollingRestart();
+            case JOIN -> join();
             case LEAVE -> {
                 int victim = anyMember();
-                fault.strikes(Set.of(victim), "node " + victim);
+                begin(kind, victim, "");
                 cluster.leave(victim);
             }
-            case CLOCK_JUMP -> clockJump(fault);
-            case ISOLATE, HALVES, BRIDGE, RING, ONE_WAY -> split(fault);
+            case CLOCK_JUMP -> clockJump();
+            case ISOLATE, PARTITION, BRIDGE, RING, ONE_WAY -> split(kind);
+            default -> throw new IllegalArgumentException("real nodes can't get the fault " + kind);
         }
     }
 
+    private Fault begin(FaultKind kind, int victim, String words) {
+        return faults.begin(kind, Set.of(victim), 0, "node " + victim + words);
+    }
+
     /** A node of a replicated server can also return at once, and without the writes that it had not synced. */
-    private void killAndRestart(Fault fault) {
+    private void killAndRestart() {
         boolean isQuick = cluster.isReplicated() && random.nextBoolean();
         boolean losesPower = cluster.isReplicated() && random.nextBoolean() && cluster.hasDisks();
-        int victim = kill(fault, (losesPower ? ", with a power cut" : "") + (isQuick ? ", restarted at once" : ""));
+        int victim = anyMember();
+        kill(
+                cluster,
+                faults,
+                losesPower ? FaultKind.POWER_CUT : FaultKind.KILL,
+                victim,
+                isQuick ? ", restarted at once" : "");
         if (losesPower) {
             cluster.cutPower(victim);
         }
@@ -174,63 +204,81 @@ public final class Scheduler implements Agenda {
         cluster.restart(victim);
     }
 
-    private void lateReturn(Fault fault) {
+    private void lateReturn() {
         String usual = cluster.configure("away-timeout", "3");
-        int victim = kill(fault, "");
+        int victim = anyMember();
+        kill(cluster, faults, FaultKind.LATE_RETURN, victim, "");
         pause(1000, 8000);
         cluster.restart(victim);
         cluster.configure("away-timeout", usual);
     }
 
-    private void freeze(Fault fault, long minMs, long maxMs) {
+    private void fillDisk() {
+        int victim = anyMember();
+        Fault fault = begin(FaultKind.FULL_DISK, victim, "");
+        cluster.fillDisk(victim);
+        pause(1000, 5000);
+        cluster.freeDisk(victim);
+        long freedNs = System.nanoTime();
+        pause(2000); // The node may be stopping after a failed write.
+        if (cluster.hasEnded(victim)) {
+            cluster.restart(victim);
+        } else {
+            fault.endAt(freedNs);
+        }
+    }
+
+    private void freeze(FaultKind kind, long minMs, long maxMs) {
         int victim = anyMember();
         long durationMs = random.nextLong(minMs, maxMs);
-        fault.strikes(Set.of(victim), "node " + victim + " for " + durationMs + " ms");
+        Fault fault = begin(kind, victim, " for " + durationMs + " ms");
         cluster.pause(victim);
-        fault.stopsVictims();
+        fault.strike();
         pause(durationMs);
-        fault.ends(System.nanoTime());
+        fault.end();
         cluster.resume(victim);
     }
 
-    private void clockJump(Fault fault) {
+    private void clockJump() {
         int victim = anyMember();
         long offsetMs = (100L + random.nextInt(30_000)) * (random.nextBoolean() ? 1 : -1);
         long durationMs = 1000L + random.nextInt(4000);
-        fault.strikes(Set.of(victim), "node " + victim + " by " + offsetMs + " ms for " + durationMs + " ms");
+        String words = "node " + victim + " by " + offsetMs + " ms for " + durationMs + " ms";
+        faults.begin(FaultKind.CLOCK_JUMP, Set.of(victim), offsetMs, words);
         cluster.shiftClock(victim, offsetMs);
         pause(durationMs);
         cluster.shiftClock(victim, 0);
-        long aheadNs = TimeUnit.MILLISECONDS.toNanos(Math.max(0, offsetMs));
-        versionsAheadUntilNs = Math.max(versionsAheadUntilNs, System.nanoTime() + aheadNs);
+        pause(CLOCK_READ_MS);
     }
 
-    private int kill(Fault fault, String words) {
-        int victim = anyMember();
-        fault.strikes(Set.of(victim), "node " + victim + words);
+    static Fault kill(ChaosCluster cluster, Faults faults, FaultKind kind, int victim, String words) {
+        Fault fault = faults.begin(kind, Set.of(victim), 0, "node " + victim + words);
         cluster.kill(victim);
-        return victim;
+        fault.confirm();
+        return fault;
     }
 
-    /** Kills all nodes and returns their places. */
-    static List<Integer> killAll(ChaosCluster cluster, Fault fault) {
-        List<Integer> all = cluster.members();
-        fault.strikes(Set.copyOf(all), "nodes " + all);
-        all.forEach(cluster::kill);
-        return all;
+    static Fault killAll(ChaosCluster cluster, Faults faults, FaultKind kind) {
+        Fault fault = faults.begin(kind, cluster.members());
+        fault.victims().forEach(cluster::kill);
+        fault.confirm();
+        return fault;
     }
 
     /**
      * Cuts a node off and then kills it. The other nodes do not notice the cut. Writes that the victim acknowledged
      * without a replica are certainly lost.
      */
-    static void killCutOff(ChaosCluster cluster, Fault fault, int victim) {
-        fault.strikes(Set.of(victim), "node " + victim + ", cut off for " + UNNOTICED_MS + " ms before");
+    static Fault killCutOff(ChaosCluster cluster, Faults faults, int victim) {
+        String words = "node " + victim + ", cut off for " + UNNOTICED_MS + " ms before";
+        Fault fault = faults.begin(FaultKind.KILL_CUT_OFF, Set.of(victim), 0, words);
         cutOff(cluster, victim);
         pause(UNNOTICED_MS);
-        fault.stopsVictims();
+        fault.strike();
         cluster.kill(victim);
+        fault.confirm();
         cluster.network().heal();
+        return fault;
     }
 
     /** Cuts all links between this node and the others, in both directions. */
@@ -240,19 +288,27 @@ public final class Scheduler implements Agenda {
         cut(cluster.network(), others, Set.of(victim));
     }
 
-    private void killWhileJoining(Fault fault) {
+    private int join() {
         int place = freePlace();
+        Fault fault = begin(FaultKind.JOIN, place, "");
         cluster.launchNew(place);
         cluster.awaitPong(place);
+        fault.end();
+        return place;
+    }
+
+    private void killWhileJoining() {
+        int place = join();
         pause(0, 800);
-        int victim = kill(fault, " while node " + place + " joins");
+        int victim = anyMember();
+        kill(cluster, faults, FaultKind.KILL_WHILE_JOINING, victim, " while node " + place + " joins");
         pause(200, 4000);
         cluster.restart(victim);
     }
 
-    private void rollingRestart(Fault fault) {
+    private void rollingRestart() {
         List<Integer> all = cluster.members();
-        fault.strikes(Set.copyOf(all), "nodes " + all);
+        faults.begin(FaultKind.ROLLING_RESTART, all);
         for (int place : all) {
             cluster.stop(place);
             cluster.restart(place);
@@ -263,7 +319,7 @@ public final class Scheduler implements Agenda {
         }
     }
 
-    private void split(Fault fault) {
+    private void split(FaultKind kind) {
         List<Integer> members = shuffledMembers();
         if (cluster.isReplicated()) {
             Collections.swap(members, 0, members.indexOf(anyMember()));
@@ -274,8 +330,8 @@ public final class Scheduler implements Agenda {
         Set<Integer> other = new HashSet<>(members.subList(half, members.size()));
         long durationMs = 1000L + random.nextInt(10_000);
         String words =
-                switch (fault.kind()) {
-                    case HALVES -> one + " from " + other;
+                switch (kind) {
+                    case PARTITION -> one + " from " + other;
                     case BRIDGE -> {
                         other.remove(members.get(half));
                         yield one + " from " + other + ", with node " + members.get(half) + " between";
@@ -283,9 +339,14 @@ public final class Scheduler implements Agenda {
                     case RING -> members.toString();
                     default -> "node " + victim;
                 };
-        fault.strikes(Set.copyOf(members), words + " for " + durationMs + " ms");
-        fault.noteClocks(System.nanoTime() < versionsAheadUntilNs);
-        switch (fault.kind()) {
+        Collection<Integer> victims =
+                switch (kind) {
+                    case PARTITION -> one;
+                    case BRIDGE, RING -> members;
+                    default -> Set.of(victim);
+                };
+        Fault fault = faults.begin(kind, victims, 0, words + " for " + durationMs + " ms");
+        switch (kind) {
             case ISOLATE -> cutOff(cluster, victim);
             case ONE_WAY -> cut(network, Set.of(victim), without(members, victim));
             case RING -> cutToRing(members);
@@ -295,7 +356,7 @@ public final class Scheduler implements Agenda {
             }
         }
         pause(durationMs);
-        fault.ends(System.nanoTime());
+        fault.end();
         network.heal();
     }
 

@@ -1,7 +1,7 @@
 package dev.rondo.compat.chaos.load;
 
 import dev.rondo.compat.chaos.fault.ChaosCluster;
-import dev.rondo.compat.chaos.fault.Copies;
+import dev.rondo.compat.checks.cluster.KeyCopies;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -207,7 +207,7 @@ public final class JedisLoad implements AutoCloseable {
                 }
             }
         }
-        Map<String, List<Reply>> held = new Copies(cluster, Copies.PATIENCE).read(expected.keySet());
+        Map<String, List<Reply>> held = new KeyCopies(cluster.view(), KeyCopies.PATIENCE).read(expected.keySet());
         List<String> wrong = expected.keySet().stream()
                 .filter(key -> !areAll(held.get(key), expected.get(key)))
                 .toList();

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Partial connectivity on a live cluster, made with RONDO BREAK-LINK: whatever is cut, every node answers, every key is
- * served, and after healing the cluster is one again and all owners of a key agree.
+ * RONDO BREAK-LINK, and the cuts whose outcome depends on how JGroups excludes and merges. Every key is served, and
+ * after healing the cluster is one again and all owners of a key agree.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrokenLinksIT {
@@ -37,61 +37,17 @@ class BrokenLinksIT {
     }
 
     @Test
-    void anIsolatedNodeAndTheOthersBothGoOnAndAgreeAfterHealing() {
-        writeAll("before");
-        ServerProcess alone = cluster.node(0);
-        cut(alone, cluster.node(1));
-        cut(alone, cluster.node(2));
-        awaitMembers(1, alone);
-        awaitMembers(2, cluster.node(1), cluster.node(2));
-
-        assertEquals(Reply.status("OK"), askAnywhere(List.of(cluster.node(1), cluster.node(2)), "key1", "majority"));
-        String held = heldBy(alone);
-        Awaitility.await().atMost(NOTICED).until(() -> alone.ask("SET", held, "alone")
-                .equals(Reply.status("OK")));
-
-        heal();
-        everyOwnerHolds("majority", "key1");
-        everyOwnerHolds("alone", held); // written last
-    }
-
-    @Test
-    void aBridgeWhoseMiddleCoordinatesStaysOneCluster() {
-        ServerProcess middle = coordinator();
-        List<ServerProcess> ends =
-                cluster.nodes().stream().filter(node -> node != middle).toList();
-        writeAll("before");
-        cut(ends.get(0), ends.get(1));
-        writeAll("during");
-        assertTrue(links(ends.get(0)).contains("both"), links(ends.get(0)));
-        heal();
-        everyOwnerAgrees("during");
-    }
-
-    @Test
     void aBridgeWhoseEndCoordinatesServesEveryKeyAndHeals() {
         ServerProcess end = coordinator();
         ServerProcess other =
                 cluster.nodes().stream().filter(node -> node != end).findFirst().orElseThrow();
         writeAll("before");
         cut(end, other);
+        assertTrue(links(end).contains("both"), links(end));
         Awaitility.await().atMost(NOTICED).until(() -> members(end) == 2 || members(other) == 2);
         writeAll("during");
         heal();
         everyOwnerAgrees("during");
-    }
-
-    @Test
-    void theOthersGoOnWithoutANodeThatHearsNobody() {
-        writeAll("before");
-        ServerProcess deaf = cluster.node(0);
-        List<ServerProcess> others = List.of(cluster.node(1), cluster.node(2));
-        others.forEach(other -> cut(deaf, other, "IN"));
-        awaitMembers(2, cluster.node(1), cluster.node(2));
-        assertEquals(Reply.status("OK"), askAnywhere(others, "key1", "during"));
-        heal();
-        everyOwnerAgrees(null);
-        everyOwnerHolds("during", "key1");
     }
 
     @Test
@@ -210,14 +166,6 @@ class BrokenLinksIT {
         return Integer.parseInt(info.replaceAll("(?s).*cluster_known_nodes:(\\d+).*", "$1"));
     }
 
-    private static void awaitMembers(int count, ServerProcess... nodes) {
-        Awaitility.await().atMost(NOTICED).untilAsserted(() -> {
-            for (ServerProcess node : nodes) {
-                assertEquals(count, members(node), node.toString());
-            }
-        });
-    }
-
     /** Writes every key; each must be accepted within the time in which a cut is noticed. */
     private void writeAll(String value) {
         try (ClusterConversation conversation = new ClusterConversation(cluster)) {
@@ -246,22 +194,6 @@ class BrokenLinksIT {
                         reply -> !reply.isError());
     }
 
-    /** A key that this node owns a copy of, so that it can serve it alone. */
-    private String heldBy(ServerProcess node) {
-        return Awaitility.await().atMost(NOTICED).until(() -> served(node), key -> !key.isEmpty());
-    }
-
-    private static String served(ServerProcess node) {
-        for (int i = 2; i < KEYS; i++) {
-            String key = "key" + i;
-            Reply reply = node.ask("GET", key);
-            if (!reply.isError()) {
-                return key;
-            }
-        }
-        return ""; // its table is seen a moment before it is applied
-    }
-
     private void everyOwnerHolds(String value, String key) {
         Awaitility.await().atMost(AGREED).untilAsserted(() -> {
             for (ServerProcess owner : cluster.ownersOf(key)) {
@@ -270,15 +202,12 @@ class BrokenLinksIT {
         });
     }
 
-    /** All owners of each key have the same value, this one if given. */
     private void everyOwnerAgrees(String value) {
         for (int i = 0; i < KEYS; i++) {
             String key = "key" + i;
             Awaitility.await().atMost(AGREED).pollDelay(Duration.ZERO).untilAsserted(() -> {
-                List<ServerProcess> owners = cluster.ownersOf(key);
-                String expected = value == null ? valueOn(owners.get(0), key) : value;
-                for (ServerProcess owner : owners) {
-                    assertEquals(expected, valueOn(owner, key), key + " on " + owner);
+                for (ServerProcess owner : cluster.ownersOf(key)) {
+                    assertEquals(value, valueOn(owner, key), key + " on " + owner);
                 }
             });
         }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Effects within the fixed limits can still be too large for the heaps that must copy them. */
 class EffectsOnSmallHeapsIT {
-    private static final List<String> SERVER = RondoNodes.commandLineWithSlowElections("128m");
+    private static final List<String> SERVER = RondoNodes.commandLineWithoutC2("128m");
 
     @Test
     void theyEndNoNodeOfAReplicatedServer() {

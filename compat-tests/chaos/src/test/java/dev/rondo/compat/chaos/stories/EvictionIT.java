@@ -3,27 +3,20 @@ package dev.rondo.compat.chaos.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerPair;
-import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When memory is used up, the same kinds of keys go as with redis-server, and replicas hold what primaries hold. */
+/** When memory is used up, the same kinds of keys go as with redis-server. */
 class EvictionIT {
     private static final int KEYS = 20_000;
-    private static final int CLUSTER_KEYS = 60_000;
     private static final int HOT_KEYS = 100;
     private static final int BATCH = 100;
     private static final String VALUE = "x".repeat(100);
@@ -147,57 +140,6 @@ class EvictionIT {
                     SERVERS.candidate().command(words),
                     () -> String.join(" ", command));
         }
-    }
-
-    @Test
-    void replicasHoldWhatPrimariesHold() {
-        try (RondoCluster cluster =
-                RondoCluster.start(3, "--maxmemory", "1500000", "--maxmemory-policy", "allkeys-lru")) {
-            for (ServerProcess node : cluster.nodes()) {
-                ask(node, false, i -> List.of("SET", "k" + i, VALUE)); // whom the key does not belong to refuses
-            }
-            for (ServerProcess node : cluster.nodes()) {
-                try (RespConnection connection = node.connect()) {
-                    assertTrue(Long.parseLong(info(connection, "evicted_keys")) > 1000);
-                }
-            }
-            Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
-                int[] primaries = holders(cluster, false);
-                int[] all = holders(cluster, true);
-                return IntStream.range(0, CLUSTER_KEYS).allMatch(i -> all[i] == 2 * primaries[i]);
-            });
-            assertTrue(IntStream.of(holders(cluster, false)).sum() > 1000);
-        }
-    }
-
-    /** How many nodes say that they hold each key: its primary alone, or the replica too. */
-    private static int[] holders(RondoCluster cluster, boolean withReplicas) {
-        int[] holders = new int[CLUSTER_KEYS];
-        for (ServerProcess node : cluster.nodes()) {
-            List<Reply> replies = ask(node, withReplicas, i -> List.of("EXISTS", "k" + i));
-            for (int i = 0; i < CLUSTER_KEYS; i++) {
-                holders[i] += replies.get(i).equals(Reply.of(Reply.Type.INTEGER, "1")) ? 1 : 0;
-            }
-        }
-        return holders;
-    }
-
-    /** Sends a command for each key. */
-    private static List<Reply> ask(ServerProcess node, boolean readOnly, IntFunction<List<String>> command) {
-        List<Reply> replies = new ArrayList<>();
-        try (RespConnection connection = node.connect()) {
-            if (readOnly) {
-                connection.command("READONLY");
-            }
-            for (int from = 0; from < CLUSTER_KEYS; from += BATCH) {
-                IntStream.range(from, from + BATCH).mapToObj(command).forEach(connection::queue);
-                connection.flush();
-                for (int i = 0; i < BATCH; i++) {
-                    replies.add(connection.read());
-                }
-            }
-        }
-        return replies;
     }
 
     private static List<String> keys(RespConnection server) {

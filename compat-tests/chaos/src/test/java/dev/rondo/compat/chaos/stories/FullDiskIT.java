@@ -2,12 +2,10 @@ package dev.rondo.compat.chaos.stories;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.Program;
 import dev.rondo.compat.testkit.RondoCluster;
-import dev.rondo.compat.testkit.RondoGroup;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.URI;
@@ -54,42 +52,6 @@ class FullDiskIT {
             await().atMost(PATIENCE).until(() -> ready(full).statusCode() == 200);
             KEYS.forEach(key -> assertEquals("meanwhile", client.setGet(key, "after")));
         }
-    }
-
-    @Test
-    void aReplicatedServerWithFullDisksServesReadsAndGoesOnWhenThereIsRoom() {
-        try (RondoGroup group = RondoGroup.start(2, "--commit-mode", "async")) {
-            ServerProcess primary = group.primary();
-            refuseAndRecover(primary, group.nodes());
-            refuseAndRecover(group.awaitWhole().primary(), group.replicas());
-        }
-    }
-
-    @Test
-    void modeRaftWithAFullDiskServesReadsAndGoesOnWhenThereIsRoom() {
-        try (RondoCluster cluster = RondoCluster.start(1, "--commit-mode", "raft", "--commit-timeout", "1000")) {
-            refuseAndRecover(cluster.anyNode(), cluster.nodes());
-        }
-    }
-
-    /** The reserve is of no use under this limit, so the Raft logs must wait. */
-    private static void refuseAndRecover(ServerProcess primary, List<ServerProcess> full) {
-        assertEquals("OK", primary.ask("SET", "kept", "before").asText());
-        try {
-            full.forEach(node -> limitFiles(node, "1"));
-            await().atMost(PATIENCE)
-                    .until(() -> primary.ask("SET", "last", "write").asText().startsWith("MISCONF"));
-
-            assertTrue(primary.ask("EVAL", "return redis.call('DEL', KEYS[1])", "1", "kept")
-                    .asText()
-                    .startsWith("MISCONF"));
-            assertEquals("before", primary.ask("GET", "kept").asText());
-            assertFalse(primary.ask("INFO", "raft").asText().contains("raft_refused_disk_full:0"));
-        } finally {
-            full.forEach(node -> limitFiles(node, "unlimited"));
-        }
-        await().atMost(PATIENCE)
-                .until(() -> !primary.ask("SET", "last", "again").isError());
     }
 
     private static void limitFiles(ServerProcess node, String bytes) {

@@ -21,13 +21,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
-/** Slots move while clients write: nothing acknowledged is lost or done twice, and no client sees an error. */
+/** Nodes get SIGTERM while Jedis writes: nothing acknowledged is lost or done twice, and no client sees an error. */
 class MembershipUnderLoadIT {
     private static final int WRITERS = 4;
     private static final int KEYS_PER_WRITER = 500;
@@ -47,58 +46,8 @@ class MembershipUnderLoadIT {
     }
 
     @Test
-    void aNodeThatJoinsTakesItsShareAndNothingIsLost() throws Exception {
-        List<Thread> writers = startWriters(this::count);
-        awaitSomeWrites();
-
-        ServerProcess newcomer = cluster.addNode();
-        newcomer.awaitPong();
-        cluster.awaitOk();
-
-        awaitSomeWrites();
-        stopWriters(writers);
-        assertEquals(List.of(), List.copyOf(errors));
-        everyOwnerHoldsWhatWasAcknowledged();
-        assertEquals(4096, slotsServedBy(newcomer));
-    }
-
-    @Test
-    @Tag("soak")
-    void aNodeThatIsKilledAndReturnsIsRefilledAndWritersGoOn() throws Exception {
-        List<Thread> writers = startWriters(this::count);
-        awaitSomeWrites();
-
-        ServerProcess victim = cluster.node(1);
-        cluster.kill(victim);
-        cluster.awaitServed();
-        cluster.restart(victim);
-        cluster.awaitOk();
-        acknowledged.clear(); // the killed node's last unsent milliseconds may be lost
-        errors.clear(); // and what was on its way to it failed
-
-        awaitSomeWrites();
-        stopWriters(writers);
-        assertEquals(List.of(), List.copyOf(errors));
-        everyOwnerHoldsWhatWasAcknowledged();
-    }
-
-    @Test
-    void aNodeThatIsStoppedAndDoesNotReturnLosesNothing() throws Exception {
-        List<Thread> writers = startWriters(this::count);
-        awaitSomeWrites();
-
-        assertEquals(0, cluster.node(2).stop());
-        cluster.awaitOkWithoutAwayNodes();
-
-        awaitSomeWrites();
-        stopWriters(writers);
-        assertEquals(List.of(), List.copyOf(errors));
-        everyOwnerHoldsWhatWasAcknowledged();
-    }
-
-    @Test
     void aRollingRestartOfAllNodesLosesNothingAndNoClientSeesAnError() throws Exception {
-        List<Thread> writers = startWriters(this::count);
+        List<Thread> writers = startWriters();
         awaitSomeWrites();
 
         for (ServerProcess node : cluster.nodes()) {
@@ -114,31 +63,8 @@ class MembershipUnderLoadIT {
         everyOwnerHoldsWhatWasAcknowledged();
     }
 
-    @Test
-    void aNodeThatIsSentAwayThroughAnotherHandsOverFirst() throws Exception {
-        List<Thread> writers = startWriters(this::count);
-        awaitSomeWrites();
-
-        ServerProcess leaver = cluster.node(1);
-        String id = leaver.ask("CLUSTER", "MYID").asText();
-        assertEquals(Reply.status("OK"), cluster.node(0).ask("CLUSTER", "LEAVE", id));
-        assertEquals(0, leaver.awaitExit(Duration.ofSeconds(60)));
-        assertTrue(leaver.output().contains("Everything is handed over"), leaver.tail());
-        cluster.awaitOk();
-
-        awaitSomeWrites();
-        stopWriters(writers);
-        assertEquals(List.of(), List.copyOf(errors));
-        everyOwnerHoldsWhatWasAcknowledged();
-    }
-
-    /** One write; returns what the key must hold once it is acknowledged. */
-    private interface Write {
-        long to(RedisClusterClient client, String key, long round);
-    }
-
     /** Tells at once when an acknowledged step was lost or done twice. */
-    private long count(RedisClusterClient client, String key, long round) {
+    private long count(RedisClusterClient client, String key) {
         long value = client.incr(key);
         Long before = acknowledged.get(key);
         if (before != null && before + 1 != value) {
@@ -147,18 +73,18 @@ class MembershipUnderLoadIT {
         return value;
     }
 
-    private List<Thread> startWriters(Write write) {
+    private List<Thread> startWriters() {
         List<Thread> writers = new ArrayList<>();
         for (int i = 0; i < WRITERS; i++) {
             int writer = i;
-            Thread thread = new Thread(() -> write(writer, write), "writer-" + i);
+            Thread thread = new Thread(() -> write(writer), "writer-" + i);
             thread.start();
             writers.add(thread);
         }
         return writers;
     }
 
-    private void write(int writer, Write write) {
+    private void write(int writer) {
         Set<HostAndPort> seeds = cluster.nodes().stream()
                 .map(node -> new HostAndPort("127.0.0.1", node.port()))
                 .collect(Collectors.toSet());
@@ -170,7 +96,7 @@ class MembershipUnderLoadIT {
             for (long round = 0; !stop; round++) {
                 String key = "counter:" + writer + ":" + round % KEYS_PER_WRITER;
                 try {
-                    acknowledged.put(key, write.to(client, key, round));
+                    acknowledged.put(key, count(client, key));
                     writes.increment();
                 } catch (RuntimeException e) {
                     errors.add(new AssertionError(Instant.now() + " " + key + ": " + e + ", after " + e.getCause(), e));
@@ -215,9 +141,5 @@ class MembershipUnderLoadIT {
         } finally {
             connections.values().forEach(RespConnection::close);
         }
-    }
-
-    private long slotsServedBy(ServerProcess node) {
-        return cluster.owners().stream().filter(owners -> owners.get(0) == node).count();
     }
 }

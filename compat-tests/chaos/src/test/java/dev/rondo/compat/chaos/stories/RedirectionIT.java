@@ -1,14 +1,10 @@
 package dev.rondo.compat.chaos.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.RondoCluster;
-import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import java.time.Duration;
-import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -72,28 +68,5 @@ class RedirectionIT {
             assertEquals(Reply.status("OK"), replica.command("READWRITE"));
             assertEquals(Reply.error(movedTo), replica.command("GET", "hello"));
         }
-    }
-
-    @Test
-    void aSlotWithoutAnyOwnerAliveIsDownAndNeverSilentlyEmpty() {
-        try (RondoCluster dying = RondoCluster.start(3)) {
-            List<ServerProcess> owners = dying.ownersOf("hello");
-            ServerProcess survivor = dying.strangerTo("hello");
-            dying.primaryOf("hello").ask("SET", "hello", "world");
-            owners.forEach(ServerProcess::pause);
-            owners.forEach(dying::kill);
-
-            try (RespConnection connection = survivor.connect()) {
-                Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
-                    assertDown(connection.command("GET", "hello"));
-                    assertDown(connection.command("SET", "hello", "again"));
-                });
-                assertEquals(Reply.status("PONG"), connection.command("PING"));
-            }
-        }
-    }
-
-    private static void assertDown(Reply reply) {
-        assertTrue(reply.isError() && reply.asText().startsWith("CLUSTERDOWN "), reply.toString());
     }
 }

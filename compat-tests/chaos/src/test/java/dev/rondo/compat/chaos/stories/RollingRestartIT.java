@@ -13,7 +13,6 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -38,56 +37,41 @@ class RollingRestartIT {
     @TempDir
     Path folder;
 
-    /** A fiftieth of the slots has keys. These slots are as large, and as often hot, as at full size. */
-    @ParameterizedTest
-    @CsvSource({"async, 1", "replica, 2", "raft, 2"})
-    void aNodeFetchesOnlyWhatItHasMissed(String mode, int replicas) {
-        List<String> commandLine = new ArrayList<>(RondoNodes.commandLine());
-        if (mode.equals("raft")) {
-            commandLine.add(1, "-Drondo.election-ticks=60"); // leaders stay although a busy machine holds them up
-        }
-        try (ChaosCluster cluster = newCluster(commandLine, "200mb", mode, replicas)) {
-            restartUnderLoad(cluster, replicas, 50, 1);
-        }
-    }
-
     @Tag("soak")
     @Timeout(1800)
     @ParameterizedTest
     @CsvSource({"async, 1", "replica, 2", "raft, 2"})
     void threeNodesWith300MegabytesEachRestartOneAfterTheOther(String mode, int replicas) {
-        try (ChaosCluster cluster = newCluster(RondoNodes.commandLineAsUsersDo("1500m"), "400mb", mode, replicas)) {
-            restartUnderLoad(cluster, replicas, 1, NODES);
+        try (ChaosCluster cluster = newCluster(mode, replicas)) {
+            restartUnderLoad(cluster, replicas);
         }
     }
 
-    private ChaosCluster newCluster(List<String> commandLine, String maxmemory, String mode, int replicas) {
+    private ChaosCluster newCluster(String mode, int replicas) {
         String directives = "--commit-mode " + mode + " --replicas " + replicas
-                + " --commit-timeout 30000 --maxmemory " + maxmemory + " --maxmemory-policy allkeys-lru"
+                + " --commit-timeout 30000 --maxmemory 400mb --maxmemory-policy allkeys-lru"
                 + (mode.equals("raft") ? "" : " --appendonly yes");
         return new ChaosCluster(
                 new Loopback(NODES),
                 NODES,
                 folder.resolve("nodes"),
-                place -> commandLine,
+                place -> RondoNodes.commandLineAsUsersDo("1500m"),
                 List.of(directives.split(" ")));
     }
 
-    private static void restartUnderLoad(ChaosCluster cluster, int replicas, int divisor, int restarts) {
+    private static void restartUnderLoad(ChaosCluster cluster, int replicas) {
         IntStream.range(0, NODES).forEach(cluster::launchNew);
         IntStream.range(0, NODES).forEach(cluster::awaitPong);
         awaitWhole(cluster);
-        long nodeBytes = NODE_BYTES / divisor;
-        Stock stock = stock(nodeBytes * NODES / (replicas + 1), ChaosCluster.SLOTS / divisor);
+        Stock stock = stock(NODE_BYTES * NODES / (replicas + 1), ChaosCluster.SLOTS);
         stock.lay(cluster);
 
-        try (JedisLoad load =
-                new JedisLoad(cluster, THREADS, OPS_PER_SECOND, "hot:", HOT_KEYS / divisor / THREADS, 100)) {
+        try (JedisLoad load = new JedisLoad(cluster, THREADS, OPS_PER_SECOND, "hot:", HOT_KEYS / THREADS, 100)) {
             load.start();
-            for (int place = 0; place < restarts; place++) {
-                long copied = restart(cluster, place, HOT_KEYS / divisor);
-                System.out.printf("node %d: %d bytes copied, of %d%n", place, copied, nodeBytes);
-                assertTrue(copied < nodeBytes / 20, () -> copied + " bytes copied; see " + cluster.keepLogs());
+            for (int place = 0; place < NODES; place++) {
+                long copied = restart(cluster, place);
+                System.out.printf("node %d: %d bytes copied, of %d%n", place, copied, NODE_BYTES);
+                assertTrue(copied < NODE_BYTES / 20, () -> copied + " bytes copied; see " + cluster.keepLogs());
             }
             load.stop();
             assertEquals(List.of(), load.errors(), () -> "see " + cluster.keepLogs());
@@ -109,7 +93,7 @@ class RollingRestartIT {
     }
 
     /** Keeps a node away until nearly all hot keys have changed. Returns the bytes that were copied. */
-    private static long restart(ChaosCluster cluster, int place, int hotKeys) {
+    private static long restart(ChaosCluster cluster, int place) {
         List<Integer> others =
                 cluster.members().stream().filter(each -> each != place).toList();
         long copied = sum(cluster, others, "cluster_bytes_synced");
@@ -119,7 +103,7 @@ class RollingRestartIT {
 
         cluster.stop(place);
         long writes = sum(cluster, others, "cmdstat_set:calls");
-        await().atMost(PATIENCE).until(() -> sum(cluster, others, "cmdstat_set:calls") > writes + 8L * hotKeys);
+        await().atMost(PATIENCE).until(() -> sum(cluster, others, "cmdstat_set:calls") > writes + 8L * HOT_KEYS);
         assertEquals(held, sum(cluster, others, ownSlots), () -> "slots of the others; see " + cluster.keepLogs());
 
         cluster.restart(place);

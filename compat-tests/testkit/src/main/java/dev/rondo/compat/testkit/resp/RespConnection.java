@@ -25,18 +25,21 @@ public final class RespConnection implements Closeable {
     private static final int DEFAULT_TIMEOUT_MS = 30_000;
     private static final int BUFFER_BYTES = 64 * 1024;
 
-    private final Socket socket;
+    private final Streams streams;
     private final InputStream in;
     private final OutputStream out;
-    private final ByteArrayOutputStream unsent = new ByteArrayOutputStream(BUFFER_BYTES);
+    private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private int position;
     private int limit;
+    private int timeoutMs;
 
-    private RespConnection(Socket socket) throws IOException {
-        this.socket = socket;
-        this.in = socket.getInputStream();
-        this.out = socket.getOutputStream();
+    private RespConnection(Streams streams, int timeoutMs) throws IOException {
+        this.streams = streams;
+        this.in = streams.input();
+        this.out = streams.output();
+        this.timeoutMs = timeoutMs;
+        streams.readTimeoutMs(timeoutMs);
     }
 
     /** Connects to a port on loopback. */
@@ -53,8 +56,7 @@ public final class RespConnection implements Closeable {
         try {
             socket.connect(address, timeoutMs);
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout(timeoutMs);
-            return new RespConnection(socket);
+            return new RespConnection(new SocketStreams(socket), timeoutMs);
         } catch (IOException e) {
             closeQuietly(socket, e);
             throw new UncheckedIOException("connect to " + address + ": " + e.getMessage(), e);
@@ -65,7 +67,16 @@ public final class RespConnection implements Closeable {
     public static RespConnection over(Socket socket) {
         try {
             socket.setTcpNoDelay(true);
-            return new RespConnection(socket);
+            return over(new SocketStreams(socket), socket.getSoTimeout());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Uses any open connection, for instance a simulated one. */
+    public static RespConnection over(Streams streams, int timeoutMs) {
+        try {
+            return new RespConnection(streams, timeoutMs);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -126,8 +137,7 @@ public final class RespConnection implements Closeable {
             return true;
         }
         try {
-            int usualTimeoutMs = socket.getSoTimeout();
-            socket.setSoTimeout(withinMs);
+            streams.readTimeoutMs(withinMs);
             try {
                 limit = Math.max(0, in.read(buffer));
                 position = 0;
@@ -135,7 +145,7 @@ public final class RespConnection implements Closeable {
             } catch (SocketTimeoutException nothing) {
                 return false;
             } finally {
-                socket.setSoTimeout(usualTimeoutMs);
+                streams.readTimeoutMs(timeoutMs);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -153,21 +163,18 @@ public final class RespConnection implements Closeable {
 
     public void timeoutMs(int timeoutMs) {
         try {
-            socket.setSoTimeout(timeoutMs);
+            streams.readTimeoutMs(timeoutMs);
+            this.timeoutMs = timeoutMs;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Closes with a reset, which leaves no TIME_WAIT behind and looks to the server like a client that died. */
+    /** Closes with a reset, which looks to the server like a client that died. */
     @Override
     public void close() {
-        if (socket.isClosed()) {
-            return; // setSoLinger would fail
-        }
         try {
-            socket.setSoLinger(true, 0);
-            socket.close();
+            streams.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

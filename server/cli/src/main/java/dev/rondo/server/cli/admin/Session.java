@@ -2,6 +2,7 @@ package dev.rondo.server.cli.admin;
 
 import dev.rondo.membership.HostPort;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -64,7 +65,7 @@ final class Session implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             throw new IOException("--node " + node + " is not HOST:PORT", e);
         }
-        RespClient opened = RespClient.connect(to.host(), to.port(), TIMEOUT_MS, tls);
+        RespClient opened = RespClient.connect(Sockets.system(), to.host(), to.port(), TIMEOUT_MS, tls);
         try {
             if (isLocal) {
                 stayLocal(opened);

@@ -3,6 +3,7 @@ package dev.rondo.server.cli.transfer;
 import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.persistence.aof.file.AofDirectory;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -155,7 +156,7 @@ public final class AofConverter implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MS);
         }
-        try (RespClient client = RespClient.connect(HOST, port, SAVE_TIMEOUT_MS)) {
+        try (RespClient client = RespClient.connect(Sockets.system(), HOST, port, SAVE_TIMEOUT_MS)) {
             client.command("AUTH", password);
             client.command("SAVE");
         }
@@ -163,7 +164,7 @@ public final class AofConverter implements AutoCloseable {
     }
 
     private boolean isReady() {
-        try (RespClient client = RespClient.connect(HOST, port, TIMEOUT_MS)) {
+        try (RespClient client = RespClient.connect(Sockets.system(), HOST, port, TIMEOUT_MS)) {
             client.command("AUTH", password);
             return "PONG".equals(client.command("PING"));
         } catch (IOException e) {

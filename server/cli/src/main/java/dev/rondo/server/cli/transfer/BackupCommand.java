@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.Backup;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.store.BackupManifest;
@@ -103,8 +104,8 @@ public final class BackupCommand {
         }
         try (ClusterLinks links = SOURCE.read(options).links();
                 ProgressBar bar = new ProgressBar("Backing up", err)) {
-            StoredBackup backup = new Backup(links, store, name, bar).take(Backup.PATIENCE);
-            Backup.announce(links, backup.manifest());
+            StoredBackup backup = new Backup(NodeRuntime.system(), links, store, name, bar).take(Backup.PATIENCE);
+            Backup.announce(NodeRuntime.system(), links, backup.manifest());
             return backup;
         }
     }

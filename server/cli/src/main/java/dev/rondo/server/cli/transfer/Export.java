@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.Backup;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.store.BackupStore;
@@ -123,7 +124,7 @@ public final class Export {
                 FileChannel file = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
             StoredBackup backup;
             try (ProgressBar bar = new ProgressBar("Reading", err)) {
-                backup = new Backup(links, store, "parts", bar).take(Backup.PATIENCE);
+                backup = new Backup(NodeRuntime.system(), links, store, "parts", bar).take(Backup.PATIENCE);
             }
             RdbFileWriter writer = new RdbFileWriter(file, RdbWriter.VERSION, choice.dialect);
             Merger merger = new Merger(writer, choice);

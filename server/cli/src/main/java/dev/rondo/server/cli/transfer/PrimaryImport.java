@@ -2,6 +2,7 @@ package dev.rondo.server.cli.transfer;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.psync.ReplicaLink;
 import dev.rondo.server.psync.SourceCommand;
@@ -44,7 +45,7 @@ final class PrimaryImport implements AutoCloseable {
     private final KeyCopier target;
     private final StreamImport stream;
     private final int shard;
-    private final ReplicaLink link = new ReplicaLink();
+    private final ReplicaLink link = new ReplicaLink(NodeRuntime.system());
     private final Spool spool = new Spool(MAX_SPOOL_BYTES);
     private final Map<Integer, RedisClient> databases = new HashMap<>();
     private @Nullable Path snapshot;

@@ -5,6 +5,7 @@ import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.RespLink;
 import dev.rondo.server.cli.support.TlsOptions;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -95,7 +96,9 @@ record Remote(HostAndPort address, @Nullable String user, @Nullable String passw
         return new ClusterLinks(address.toString(), node -> {
             HostAndPort to = HostAndPort.from(node);
             return new RespLink(
-                    node, () -> RespClient.connect(to.getHost(), to.getPort(), RespLink.TIMEOUT_MS, tls), login);
+                    node,
+                    () -> RespClient.connect(Sockets.system(), to.getHost(), to.getPort(), RespLink.TIMEOUT_MS, tls),
+                    login);
         });
     }
 

@@ -2,6 +2,10 @@ package dev.rondo.server.backup.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.backup.Backup;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.SnapshotLink;
@@ -10,12 +14,11 @@ import dev.rondo.server.backup.store.Progress;
 import dev.rondo.server.backup.store.Retention;
 import dev.rondo.server.backup.store.StoredBackup;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.metrics.Metrics;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,18 +29,21 @@ import org.slf4j.LoggerFactory;
 public final class BackupSchedule implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BackupSchedule.class);
     private static final String THIS_NODE = "this node";
-    private static final long CHECK_MS = 500;
+    private static final long CHECK_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long RETRY_MS = TimeUnit.MINUTES.toMillis(5);
     private static final long STOP_TIMEOUT_MS = 2000;
 
+    private final NodeRuntime runtime;
     private final SnapshotSessions sessions;
     private final Config config;
     private final String target;
     private final long intervalMs;
-    private final Thread thread = new Thread(this::run, "backup");
+    private volatile @Nullable Worker worker;
     private volatile boolean isClosed;
+    private long dueAtNs; // confined to the worker
 
-    public BackupSchedule(SnapshotSessions sessions) {
+    public BackupSchedule(NodeRuntime runtime, SnapshotSessions sessions) {
+        this.runtime = runtime;
         this.sessions = sessions;
         this.config = sessions.config;
         this.target = config.get(Config.BACKUP_TARGET);
@@ -47,31 +53,29 @@ public final class BackupSchedule implements AutoCloseable {
     /** Called when the node serves. */
     public void start() {
         if (!target.isEmpty()) {
-            thread.setDaemon(true);
-            thread.start();
+            dueAtNs = runtime.nanoTime() + CHECK_NS;
+            worker = runtime.start("backup", this::step);
         }
     }
 
-    private void run() {
-        long dueAtNs = System.nanoTime();
+    private long step() {
         try {
-            while (!isClosed) {
-                Thread.sleep(CHECK_MS);
-                if (System.nanoTime() - dueAtNs >= 0
-                        && (sessions.cluster == null || sessions.cluster.isCoordinator())) {
-                    long waitMs = backUpIfDue();
-                    dueAtNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
-                }
+            if (!isClosed
+                    && runtime.nanoTime() - dueAtNs >= 0
+                    && (sessions.cluster == null || sessions.cluster.isCoordinator())) {
+                long waitMs = backUpIfDue();
+                dueAtNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
             }
         } catch (InterruptedException e) {
             log.debug("The node stops", e);
         }
+        return isClosed ? Agent.END : CHECK_NS;
     }
 
     /** Returns the milliseconds until the next look. */
     private long backUpIfDue() throws InterruptedException {
-        try (BackupStore store = BackupStore.open(target, Path.of(config.get(Config.DIR)))) {
-            Instant now = Instant.now();
+        try (BackupStore store = BackupStore.open(target, config.dir())) {
+            Instant now = Instant.ofEpochMilli(runtime.wallMs());
             Instant newest = Retention.newest(store, now).orElse(null);
             if (newest != null) {
                 sessions.stats.taken(newest.toEpochMilli());
@@ -80,7 +84,7 @@ public final class BackupSchedule implements AutoCloseable {
                 backUp(store, now);
                 newest = now;
             }
-            return intervalMs - Math.max(0, System.currentTimeMillis() - newest.toEpochMilli());
+            return intervalMs - Math.max(0, runtime.wallMs() - newest.toEpochMilli());
         } catch (IOException | RuntimeException | Error e) {
             if (!isClosed) {
                 sessions.stats.failures.increment();
@@ -96,10 +100,10 @@ public final class BackupSchedule implements AutoCloseable {
 
     private void backUp(BackupStore store, Instant time) throws IOException, InterruptedException {
         try (ClusterLinks links = new ClusterLinks(THIS_NODE, this::open)) {
-            StoredBackup backup =
-                    new Backup(links, store, Retention.scheduledName(time), Progress.NONE).take(Backup.PATIENCE);
+            StoredBackup backup = new Backup(runtime, links, store, Retention.scheduledName(time), Progress.NONE)
+                    .take(Backup.PATIENCE);
             log.info("Backed up {} keys to {}", backup.manifest().keys(), backup.location());
-            Backup.announce(links, backup.manifest());
+            Backup.announce(runtime, links, backup.manifest());
         }
         try {
             Retention.apply(store, config.get(Config.BACKUP_KEEP), time);
@@ -112,7 +116,7 @@ public final class BackupSchedule implements AutoCloseable {
 
     private SnapshotLink open(String address) throws IOException {
         return address.equals(THIS_NODE)
-                ? new SnapshotSession(sessions, config.get(Config.PORT) == 0).start(() -> {})
+                ? new SnapshotSession(runtime, sessions, config.get(Config.PORT) == 0).start(() -> {})
                 : requireNonNull(sessions.cluster).open(address);
     }
 
@@ -135,11 +139,11 @@ public final class BackupSchedule implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
-        thread.interrupt();
-        try {
-            thread.join(STOP_TIMEOUT_MS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        Worker running = worker;
+        if (running != null) {
+            running.interrupt();
+            running.wake();
+            running.awaitEnd(TimeUnit.MILLISECONDS.toNanos(STOP_TIMEOUT_MS));
         }
     }
 }

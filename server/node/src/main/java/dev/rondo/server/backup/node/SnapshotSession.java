@@ -2,13 +2,15 @@ package dev.rondo.server.backup.node;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.backup.RespLink;
 import dev.rondo.server.backup.SnapshotLink;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.commit.WriteProgress;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.persistence.snapshot.ServedSnapshot;
 import dev.rondo.server.persistence.snapshot.SnapshotMemoryException;
@@ -46,13 +48,14 @@ final class SnapshotSession implements SnapshotLink {
 
     private record Request(SnapshotStep step, String argument, CompletableFuture<byte[]> reply) {}
 
+    private final NodeRuntime runtime;
     private final SnapshotSessions owner;
     private final Databases databases;
     private final @Nullable CommonCut cut;
     private final WriteProgress.@Nullable Source groupLog;
     private final boolean withTls;
     private final BlockingQueue<Request> requests = new ArrayBlockingQueue<>(1);
-    private final Thread thread = new Thread(this::run, "backup-snapshot");
+    private volatile @Nullable Worker worker;
     private Runnable ended = () -> {};
     private volatile SnapshotSessions.@Nullable FullSync fullSync;
 
@@ -64,7 +67,8 @@ final class SnapshotSession implements SnapshotLink {
     private boolean isHolding;
     private String withoutSnapshot = "no snapshot was taken";
 
-    SnapshotSession(SnapshotSessions owner, boolean withTls) {
+    SnapshotSession(NodeRuntime runtime, SnapshotSessions owner, boolean withTls) {
+        this.runtime = runtime;
         this.owner = owner;
         this.databases = owner.node.get().databases();
         this.cut = owner.cluster == null ? null : owner.cluster.commonCut();
@@ -74,8 +78,7 @@ final class SnapshotSession implements SnapshotLink {
 
     SnapshotSession start(Runnable whenEnded) {
         ended = whenEnded;
-        thread.setDaemon(true);
-        thread.start();
+        worker = runtime.spawn("backup-snapshot", this::run);
         return this;
     }
 
@@ -93,7 +96,7 @@ final class SnapshotSession implements SnapshotLink {
     @Override
     public byte[] call(SnapshotStep step, String argument) throws IOException {
         try {
-            return submit(step, argument).get(RespLink.TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            return runtime.get(submit(step, argument), TimeUnit.MILLISECONDS.toNanos(RespLink.TIMEOUT_MS));
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException io ? io : new IOException(e);
         } catch (TimeoutException e) {
@@ -106,7 +109,10 @@ final class SnapshotSession implements SnapshotLink {
 
     @Override
     public void close() {
-        thread.interrupt();
+        Worker running = worker;
+        if (running != null) {
+            running.interrupt();
+        }
     }
 
     private void run() {
@@ -139,14 +145,14 @@ final class SnapshotSession implements SnapshotLink {
 
     /** Waits for a request, unless one has no answer yet. */
     private Request next() throws IOException {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         try {
             while (unanswered == null) {
                 checkMemory();
-                if (System.nanoTime() - startNs > MAX_IDLE_NS) {
+                if (runtime.nanoTime() - startNs > MAX_IDLE_NS) {
                     throw new InterruptedIOException();
                 }
-                unanswered = requests.poll(CHECK_MS, TimeUnit.MILLISECONDS);
+                unanswered = runtime.poll(requests, TimeUnit.MILLISECONDS.toNanos(CHECK_MS));
             }
             return unanswered;
         } catch (InterruptedException e) {
@@ -242,13 +248,13 @@ final class SnapshotSession implements SnapshotLink {
             return;
         }
         WriteProgress writes = includedWrites;
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         while (writes == null || !writes.isCommitted()) {
-            if (writes == null || owner.isInDoubt() || System.nanoTime() - startNs > MAX_COMMIT_NS) {
+            if (writes == null || owner.isInDoubt() || runtime.nanoTime() - startNs > MAX_COMMIT_NS) {
                 throw new UnavailableException("no majority has committed the last writes of the snapshot");
             }
             checkMemory();
-            Thread.sleep(CHECK_MS);
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(CHECK_MS));
         }
     }
 
@@ -281,7 +287,7 @@ final class SnapshotSession implements SnapshotLink {
         if (!ageMs.matches("\\d{1,12}")) {
             throw new IOException("invalid age");
         }
-        owner.stats.taken(System.currentTimeMillis() - Long.parseLong(ageMs));
+        owner.stats.taken(runtime.wallMs() - Long.parseLong(ageMs));
     }
 
     private void drop() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.backup.node;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.backup.UnavailableException;
@@ -25,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,17 +37,25 @@ public final class SnapshotSessions {
     /** Enough for any set of slots. */
     private static final int MAX_ARGUMENT_BYTES = 1 << 17;
 
+    private final NodeRuntime runtime;
     final Config config;
     final Supplier<Node> node;
     final SnapshotSource source;
     final @Nullable BackupCluster cluster;
-    final BackupStats stats = new BackupStats();
-    private final String run = Long.toHexString(ThreadLocalRandom.current().nextLong());
+    final BackupStats stats;
+    private final String run;
     private final Map<Connection, SnapshotSession> sessions = new ConcurrentHashMap<>();
 
     /** @param cluster null without a cluster */
     public SnapshotSessions(
-            Config config, Supplier<Node> node, SnapshotSource source, @Nullable BackupCluster cluster) {
+            NodeRuntime runtime,
+            Config config,
+            Supplier<Node> node,
+            SnapshotSource source,
+            @Nullable BackupCluster cluster) {
+        this.runtime = runtime;
+        this.stats = new BackupStats(runtime);
+        this.run = Long.toHexString(runtime.random().nextLong());
         this.config = config;
         this.node = node;
         this.source = source;
@@ -107,7 +115,7 @@ public final class SnapshotSessions {
         if (!sessions.containsKey(connection)) {
             return false;
         }
-        new SyncReply(sessionOf(call), connection, () -> {}).start(() -> "");
+        new SyncReply(runtime, sessionOf(call), connection, () -> {}).start(() -> "");
         connection.suspendWhileStreaming();
         return true;
     }
@@ -135,7 +143,7 @@ public final class SnapshotSessions {
             sessions.remove(connection, session);
             session.close();
         };
-        new SyncReply(session, connection, end).start(sync::header);
+        new SyncReply(runtime, session, connection, end).start(sync::header);
         connection.suspendWhileStreaming();
     }
 
@@ -150,7 +158,7 @@ public final class SnapshotSessions {
             throw new CommandException("TRYAGAIN Too many clients read snapshots from this node");
         }
         return sessions.computeIfAbsent(connection, any -> {
-            SnapshotSession session = new SnapshotSession(this, connection.usesTls());
+            SnapshotSession session = new SnapshotSession(runtime, this, connection.usesTls());
             connection.whenClosed(session::close);
             return session.start(() -> {
                 if (sessions.remove(connection) != null && connection.isOpen()) {
@@ -166,7 +174,7 @@ public final class SnapshotSessions {
                 || node.get()
                         .ownership()
                         .lease()
-                        .isOver(System.nanoTime(), node.get().clock().nowMs());
+                        .isOver(runtime.nanoTime(), node.get().clock().nowMs());
     }
 
     BackupSourceStatus status(boolean withTls) {

@@ -1,9 +1,9 @@
 package dev.rondo.server.backup.node;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.resp.Ascii;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.TimeUnit;
@@ -24,12 +24,12 @@ final class SyncReply {
     private final String mark;
     private final Runnable whenSent;
 
-    SyncReply(SnapshotSession session, Connection connection, Runnable whenSent) {
+    SyncReply(NodeRuntime runtime, SnapshotSession session, Connection connection, Runnable whenSent) {
         this.whenSent = whenSent;
         this.session = session;
         this.connection = connection;
         byte[] random = new byte[MARK_BYTES];
-        new SecureRandom().nextBytes(random);
+        runtime.secureRandom().nextBytes(random);
         this.mark = HexFormat.of().formatHex(random);
     }
 

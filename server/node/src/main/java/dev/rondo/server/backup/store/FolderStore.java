@@ -85,7 +85,7 @@ record FolderStore(Path root) implements BackupStore {
 
         FileUpload(Path file) throws IOException {
             this.file = file;
-            this.folder = Files.createDirectories(requireNonNull(file.getParent()));
+            this.folder = Folders.create(requireNonNull(file.getParent()));
             this.unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".tmp");
             this.channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
         }
@@ -112,7 +112,7 @@ record FolderStore(Path root) implements BackupStore {
                 channel.force(true);
                 Files.move(unfinished, file);
                 Folders.force(folder);
-                Folders.forceParentOf(folder);
+
             } catch (IOException e) {
                 throw failure(file, "written", e);
             }

@@ -3,11 +3,10 @@ package dev.rondo.server.bootstrap.directives;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.net.PortProbe;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.UnixSocket;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,22 +36,22 @@ public record BindAddresses(List<String> all) {
      * @throws StartException if a directive is wrong, if this machine lacks an address that is not optional, or if a
      *     port is in use there
      */
-    public static BindAddresses of(Config config) throws StartException {
-        return of(config, Set.of());
+    public static BindAddresses of(Sockets sockets, Config config) throws StartException {
+        return of(sockets, config, Set.of());
     }
 
     /** Like {@link #of}, for the next start of a node that still listens on the ports of {@code running}. */
-    public static BindAddresses afterRestart(Config next, Config running) throws StartException {
-        return of(next, ports(running).keySet());
+    public static BindAddresses afterRestart(Sockets sockets, Config next, Config running) throws StartException {
+        return of(sockets, next, ports(running).keySet());
     }
 
-    private static BindAddresses of(Config config, Set<Integer> ownPorts) throws StartException {
+    private static BindAddresses of(Sockets sockets, Config config, Set<Integer> ownPorts) throws StartException {
         Map<Integer, String> ports = ports(config);
         List<String> all = new ArrayList<>();
         for (String word : config.get(Config.BIND)) {
             boolean isOptional = word.startsWith("-");
             String address = address(isOptional ? word.substring(1) : word);
-            if (!isOptional || canListen(address)) {
+            if (!isOptional || canListen(sockets, address)) {
                 all.add(address);
             }
         }
@@ -65,7 +64,7 @@ public record BindAddresses(List<String> all) {
         }
         for (String address : all) {
             for (Map.Entry<Integer, String> port : ports.entrySet()) {
-                probe(address, ownPorts.contains(port.getKey()) ? 0 : port.getKey(), port.getValue());
+                probe(sockets, address, ownPorts.contains(port.getKey()) ? 0 : port.getKey(), port.getValue());
             }
         }
         return addresses;
@@ -104,10 +103,7 @@ public record BindAddresses(List<String> all) {
         return Optional.of(config.get(Config.UNIX_SOCKET))
                 .filter(name -> !name.isEmpty())
                 .map(name -> new UnixSocket(
-                        Path.of(config.get(Config.DIR))
-                                .toAbsolutePath()
-                                .normalize()
-                                .resolve(name),
+                        config.dir().toAbsolutePath().normalize().resolve(name),
                         config.get(Config.UNIX_SOCKET_PERM),
                         config.get(Config.UNIX_SOCKET_GROUP)));
     }
@@ -121,11 +117,11 @@ public record BindAddresses(List<String> all) {
         return port;
     }
 
-    private static void probe(String address, int port, String directive) throws StartException {
+    private static void probe(Sockets sockets, String address, int port, String directive) throws StartException {
         try {
-            PortProbe.check(new InetSocketAddress(address, port));
+            sockets.probe(new InetSocketAddress(address, port));
         } catch (IOException | IllegalArgumentException e) {
-            String remedy = canListen(address)
+            String remedy = canListen(sockets, address)
                     ? "choose another --" + directive + ", or stop the program that has this port"
                     : "give --bind an address of this machine";
             throw new StartException(
@@ -143,9 +139,9 @@ public record BindAddresses(List<String> all) {
     }
 
     /** Whether this machine has the address. The check uses any free port. */
-    private static boolean canListen(String address) {
+    private static boolean canListen(Sockets sockets, String address) {
         try {
-            PortProbe.check(new InetSocketAddress(address, 0));
+            sockets.probe(new InetSocketAddress(address, 0));
             return true;
         } catch (IOException | IllegalArgumentException e) {
             return false;

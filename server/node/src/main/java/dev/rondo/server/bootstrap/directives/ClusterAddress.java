@@ -5,6 +5,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.BusConfig;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
@@ -12,7 +13,6 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -32,14 +32,14 @@ public final class ClusterAddress {
     }
 
     /** This node as a member of its cluster, in a new incarnation. */
-    public Member member(NodeId id) throws StartException {
+    public Member member(NodeId id, NodeRuntime runtime) throws StartException {
         int announcedPort = firstSet(Config.ANNOUNCE_CLIENT_PORT, Config.ANNOUNCE_PORT);
         int announcedTlsPort = firstSet(Config.ANNOUNCE_CLIENT_TLS_PORT, Config.ANNOUNCE_TLS_PORT);
         int announcedReplicaPort = config.get(Config.ANNOUNCE_REPLICA_PORT);
         int announcedBusPort = config.get(Config.ANNOUNCE_BUS_PORT);
         return new Member(
                 id,
-                System.currentTimeMillis() << 16 | ThreadLocalRandom.current().nextInt(1 << 16),
+                runtime.wallMs() << 16 | runtime.random().nextInt(1 << 16),
                 announcedHost(),
                 announcedPort == 0 ? config.get(Config.PORT) : announcedPort,
                 announcedTlsPort == 0 ? config.get(Config.TLS_PORT) : announcedTlsPort,
@@ -105,9 +105,9 @@ public final class ClusterAddress {
      * The configuration of the cluster bus.
      *
      * @param peers nodes to look for besides those of {@code join}
-     * @param startNs {@link System#nanoTime} when the start of the node began
+     * @param startingNs for how long the node has been starting
      */
-    public BusConfig bus(KnownPeers peers, long startNs) throws StartException {
+    public BusConfig bus(KnownPeers peers, long startingNs) throws StartException {
         BusConfig open = peers.addTo(BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
         BusConfig bus = BusSecret.of(config, open);
         Map<String, String> settings = new HashMap<>();
@@ -120,7 +120,7 @@ public final class ClusterAddress {
             bus = bus.withSecurity(bus.security().unsharded());
         }
         // Nodes that start together become ready at different times, up to about the duration of one start apart.
-        int startedInMs = (int) TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs);
+        int startedInMs = (int) TimeUnit.NANOSECONDS.toMillis(startingNs);
         return bus.withJoinTimeout(Math.max(bus.joinTimeoutMs(), startedInMs))
                 .withReplicas(config.get(Config.REPLICAS))
                 .withMaxMovingSlots(config.get(Config.REBALANCE_SLOTS))

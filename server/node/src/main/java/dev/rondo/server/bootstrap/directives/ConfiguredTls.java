@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap.directives;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
@@ -37,7 +38,12 @@ public final class ConfiguredTls {
     private static final int MAX_FILE_BYTES = 4 << 20;
     private static final int MAX_FILES = 10_000;
 
+    private final NodeRuntime runtime;
     private volatile @Nullable ClientTls outgoing;
+
+    public ConfiguredTls(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
 
     /** How the console and MIGRATE connect to ports for clients; null without TLS. Valid after {@link #apply}. */
     public @Nullable ClientTls outgoing() {
@@ -76,12 +82,12 @@ public final class ConfiguredTls {
         if (port == 0) {
             return;
         }
-        TlsRenewal renewal = new TlsRenewal(config);
+        TlsRenewal renewal = new TlsRenewal(runtime, config);
         try {
             ServerTls tls = read(config);
             outgoing = readOutgoing(config);
             listener.listenWithTls(port, tls);
-            tell(tls);
+            tell(runtime, tls);
         } catch (ConfigException e) {
             throw new StartException(e);
         }
@@ -91,16 +97,16 @@ public final class ConfiguredTls {
             return () -> {
                 listener.tls(next);
                 outgoing = nextOutgoing;
-                tell(next);
+                tell(runtime, next);
             };
         });
         housekeeping.every(TlsRenewal.TICK_MS, renewal::tick);
     }
 
-    private static void tell(ServerTls tls) {
+    private static void tell(NodeRuntime runtime, ServerTls tls) {
         Instant end = tls.certificate().getNotAfter().toInstant();
         String subject = tls.certificate().getSubjectX500Principal().getName();
-        if (end.isBefore(Instant.now())) {
+        if (end.isBefore(Instant.ofEpochMilli(runtime.wallMs()))) {
             log.warn("The certificate for TLS, {}, has expired: it was valid until {}", subject, end);
         } else {
             log.info("The certificate for TLS, {}, is valid until {}", subject, end);
@@ -243,7 +249,7 @@ public final class ConfiguredTls {
     }
 
     static Path path(Config config, Directive<String> directive) {
-        return Path.of(config.get(Config.DIR)).resolve(config.get(directive));
+        return config.dir().resolve(config.get(directive));
     }
 
     private static String text(Directive<String> directive, Path file) throws ConfigException {

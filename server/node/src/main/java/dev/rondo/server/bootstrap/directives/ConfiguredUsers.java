@@ -10,7 +10,6 @@ import dev.rondo.server.config.ConfigLine;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.resp.Ascii;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -76,7 +75,7 @@ public final class ConfiguredUsers {
     }
 
     private void loadFile() throws StartException {
-        AclFile file = new AclFile(Path.of(config.get(Config.DIR)), config.get(Config.ACL_FILE));
+        AclFile file = new AclFile(config.dir(), config.get(Config.ACL_FILE));
         try {
             users.replaceAll(file.load(aclRules));
         } catch (RuleException e) {

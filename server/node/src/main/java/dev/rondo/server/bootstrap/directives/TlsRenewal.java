@@ -1,7 +1,11 @@
 package dev.rondo.server.bootstrap.directives;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -14,13 +18,15 @@ final class TlsRenewal {
 
     private static final Logger log = LoggerFactory.getLogger(TlsRenewal.class);
 
+    private final NodeRuntime runtime;
     private final Config config;
     private volatile List<Long> loadedTimes;
     private CompletableFuture<Void> check = CompletableFuture.completedFuture(null);
     private long ticks;
 
     /** Must be created before the files are first read. */
-    TlsRenewal(Config config) {
+    TlsRenewal(NodeRuntime runtime, Config config) {
+        this.runtime = runtime;
         this.config = config;
         this.loadedTimes = modificationTimes();
     }
@@ -30,7 +36,7 @@ final class TlsRenewal {
         int seconds = config.get(Config.TLS_RELOAD_INTERVAL);
         if (seconds > 0 && ++ticks >= seconds && check.isDone()) {
             ticks = 0;
-            check = CompletableFuture.runAsync(this::reloadIfChanged);
+            check = CompletableFuture.runAsync(this::reloadIfChanged, task -> runtime.spawn("tls-renewal", task));
         }
     }
 
@@ -55,7 +61,16 @@ final class TlsRenewal {
                         Config.TLS_CA_CERT_FILE,
                         Config.TLS_CA_CERT_DIR)
                 .filter(directive -> !config.get(directive).isEmpty())
-                .map(directive -> ConfiguredTls.path(config, directive).toFile().lastModified())
+                .map(directive -> modificationTime(ConfiguredTls.path(config, directive)))
                 .toList();
+    }
+
+    /** 0 if the file can't be read. */
+    private static long modificationTime(Path file) {
+        try {
+            return Files.getLastModifiedTime(file).toMillis();
+        } catch (IOException e) {
+            return 0;
+        }
     }
 }

@@ -2,11 +2,11 @@ package dev.rondo.server.bootstrap.process;
 
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -31,7 +31,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     public static DataDirectory open(Path path) throws StartException {
         try {
-            Files.createDirectories(path);
+            Folders.create(path);
         } catch (IOException e) {
             throw new StartException("the data folder " + path + " can't be made: " + reason(e), e);
         }

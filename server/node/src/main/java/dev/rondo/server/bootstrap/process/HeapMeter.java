@@ -1,20 +1,12 @@
 package dev.rondo.server.bootstrap.process;
 
-import com.sun.management.GarbageCollectionNotificationInfo;
+import dev.rondo.runtime.Heap;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.jvm.Sizing;
 import dev.rondo.server.keyspace.MemoryUse;
-import java.lang.management.GarbageCollectorMXBean;
-import java.lang.management.ManagementFactory;
-import java.lang.management.MemoryUsage;
 import java.util.Arrays;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import javax.management.ListenerNotFoundException;
-import javax.management.Notification;
-import javax.management.NotificationEmitter;
-import javax.management.NotificationListener;
-import javax.management.openmbean.CompositeData;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,30 +42,31 @@ public final class HeapMeter implements AutoCloseable {
     /** For so long, writes wait instead of being refused if only a large surplus makes the heap full. */
     static final long DOUBT_NS = 4 * CONFIRM_NS;
 
-    /** The names that different collectors give to a collection of all objects. */
-    private static final Set<String> WHOLE = Set.of("end of major GC", "end of GC cycle");
-
     private static final long NS_BETWEEN_WARNINGS = TimeUnit.MINUTES.toNanos(1);
     private static final Logger log = LoggerFactory.getLogger(HeapMeter.class);
 
+    private final NodeRuntime runtime;
     private final MemoryUse memory;
     private final long heapBytes;
     private final long[] surplus = new long[COLLECTIONS]; // guarded by this
     private int collections; // guarded by this
-    private long measuredAtNs = System.nanoTime(); // or when a measurement was asked for; guarded by this
+    private long measuredAtNs; // or when a measurement was asked for; guarded by this
     private long measuredWithBytes; // the size of the data then; guarded by this
     private boolean hasAsked; // for a collection, since the heap became full; guarded by this
-    private final NotificationListener listener =
-            (notification, collector) -> collected(notification, (GarbageCollectorMXBean) collector);
-    private long hadRoomAtNs = System.nanoTime();
-    private long warnedAtNs = System.nanoTime() - NS_BETWEEN_WARNINGS;
+    private volatile Runnable stopListening = () -> {};
+    private long hadRoomAtNs;
+    private long warnedAtNs;
 
     /** Measures nothing before {@link #start}. */
-    public HeapMeter(MemoryUse memory) {
-        this(memory, Runtime.getRuntime().maxMemory());
+    public HeapMeter(NodeRuntime runtime, MemoryUse memory) {
+        this(runtime, memory, Runtime.getRuntime().maxMemory());
     }
 
-    public HeapMeter(MemoryUse memory, long heapBytes) {
+    public HeapMeter(NodeRuntime runtime, MemoryUse memory, long heapBytes) {
+        this.runtime = runtime;
+        this.measuredAtNs = runtime.nanoTime();
+        this.hadRoomAtNs = runtime.nanoTime();
+        this.warnedAtNs = runtime.nanoTime() - NS_BETWEEN_WARNINGS;
         this.memory = memory;
         this.heapBytes = heapBytes;
         Arrays.fill(surplus, assumedSurplus());
@@ -86,29 +79,8 @@ public final class HeapMeter implements AutoCloseable {
     /** Sets the first limit, and starts to listen to the garbage collectors. */
     public void start() {
         tick();
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            if (collector instanceof NotificationEmitter emitter) {
-                emitter.addNotificationListener(listener, null, collector);
-            }
-        }
-    }
-
-    private void collected(Notification notification, GarbageCollectorMXBean collector) {
-        if (!notification.getType().equals(GarbageCollectionNotificationInfo.GARBAGE_COLLECTION_NOTIFICATION)) {
-            return;
-        }
-        GarbageCollectionNotificationInfo info =
-                GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
-        // Several late notifications would all measure the same moment.
-        boolean isLatest = info.getGcInfo().getId() >= collector.getCollectionCount();
-        if (isLatest && WHOLE.contains(info.getGcAction())) {
-            Runtime runtime = Runtime.getRuntime();
-            long leftBytes = Arrays.stream(collector.getMemoryPoolNames())
-                    .map(info.getGcInfo().getMemoryUsageAfterGc()::get)
-                    .mapToLong(MemoryUsage::getUsed)
-                    .sum();
-            collected(leftBytes, () -> runtime.totalMemory() - runtime.freeMemory());
-        }
+        Heap heap = runtime.heap();
+        stopListening = heap.afterFullCollections(leftBytes -> collected(leftBytes, heap::usedBytes));
     }
 
     /**
@@ -123,7 +95,7 @@ public final class HeapMeter implements AutoCloseable {
         long countedBytes = memory.usedBytes(); // first, for the same reason
         long uncountedBytes = Math.min(leftBytes, usedBytes.getAsLong() - countedBytes);
         surplus[collections++ % COLLECTIONS] = Math.max(assumedSurplus(), uncountedBytes);
-        measuredAtNs = System.nanoTime();
+        measuredAtNs = runtime.nanoTime();
         measuredWithBytes = memory.dataBytes();
     }
 
@@ -151,7 +123,7 @@ public final class HeapMeter implements AutoCloseable {
 
     /** Updates the limit. Must be called several times a second, after the memory accounting is updated. */
     public void tick() {
-        tick(System.nanoTime());
+        tick(runtime.nanoTime());
     }
 
     void tick(long nowNs) {
@@ -196,14 +168,6 @@ public final class HeapMeter implements AutoCloseable {
 
     @Override
     public void close() {
-        for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
-            if (collector instanceof NotificationEmitter emitter) {
-                try {
-                    emitter.removeNotificationListener(listener);
-                } catch (ListenerNotFoundException e) {
-                    log.debug("The node was closed before it had started", e);
-                }
-            }
-        }
+        stopListening.run();
     }
 }

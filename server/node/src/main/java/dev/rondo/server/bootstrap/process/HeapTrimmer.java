@@ -2,6 +2,9 @@ package dev.rondo.server.bootstrap.process;
 
 import static dev.rondo.server.jvm.JvmOptions.isOn;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Threads;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.keyspace.MemoryUse;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -45,10 +48,12 @@ public final class HeapTrimmer {
      * The trimmer for a JVM that nothing else uses. Returns nothing if a collection on request would stop the node: the
      * others could take it for dead.
      */
-    public static Optional<HeapTrimmer> ofJvm(MemoryUse memory) {
+    public static Optional<HeapTrimmer> ofJvm(NodeRuntime runtime, MemoryUse memory) {
         boolean isConcurrent =
                 isOn("UseZGC") || (isOn("ExplicitGCInvokesConcurrent") && (isOn("UseShenandoahGC") || isOn("UseG1GC")));
-        return isConcurrent ? Optional.of(new HeapTrimmer(new JvmHeap(), memory, System.nanoTime())) : Optional.empty();
+        return isConcurrent
+                ? Optional.of(new HeapTrimmer(new JvmHeap(runtime), memory, runtime.nanoTime()))
+                : Optional.empty();
     }
 
     /** Must be called several times a second. */
@@ -73,13 +78,16 @@ public final class HeapTrimmer {
     }
 
     private static final class JvmHeap implements Heap {
-        private @Nullable Thread thread;
+        private final Threads threads;
+        private @Nullable Worker thread;
+
+        JvmHeap(Threads threads) {
+            this.threads = threads;
+        }
 
         @Override
         public void trim() {
-            thread = new Thread(JvmHeap::collect, "trim-heap");
-            thread.setDaemon(true);
-            thread.start();
+            thread = threads.spawn("trim-heap", JvmHeap::collect);
         }
 
         /** If Shenandoah finds many empty regions, it leaves the half-empty ones to the next collection. */

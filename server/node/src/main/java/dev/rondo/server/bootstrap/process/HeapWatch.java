@@ -1,20 +1,19 @@
 package dev.rondo.server.bootstrap.process;
 
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.Heap;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.keyspace.MemoryUse;
-import java.lang.ref.SoftReference;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a node that has run out of heap: if it could not apply a write of its cluster, or if the heap stays exhausted. A
  * single failed request is no reason, or any client could end the node.
  *
- * <p>An {@link OutOfMemoryError} can hit any thread, and libraries swallow it. So this class does not wait for one. The
- * JVM clears all soft references before it throws that error. A thread watches such a reference, and then tests
- * whether there is still memory. The test uses soft references too, so it takes no memory from other threads.
+ * <p>An {@link OutOfMemoryError} can hit any thread, and libraries swallow it. So this class does not wait for one,
+ * but tests the heap twice a second.
  */
 public final class HeapWatch implements AutoCloseable {
     /** Why the node ends. Made in advance, while there is memory. */
@@ -32,8 +31,10 @@ public final class HeapWatch implements AutoCloseable {
     /** What a step of the end needs. The reserve must be enough, whatever the size of the heap. */
     private static final long STEP_BYTES = Math.min(MIN_FREE_BYTES, RESERVE_BYTES / 4);
 
+    private final NodeRuntime runtime;
     private final MemoryUse memory;
-    private final Thread thread = new Thread(this::watch, "heap-watch");
+    private final Heap.Probe probe;
+    private volatile @Nullable Worker worker;
     private volatile Runnable end;
     private volatile boolean isClosed;
     private volatile boolean isEnding;
@@ -41,10 +42,12 @@ public final class HeapWatch implements AutoCloseable {
     @SuppressWarnings("UnusedVariable") // it only keeps memory for the end
     private byte @Nullable [][] reserve = new byte[RESERVE_BYTES / PIECE_BYTES][PIECE_BYTES];
 
-    private SoftReference<Object> canary = new SoftReference<>(new Object());
+    private int failures; // confined to the worker
 
     /** @param end runs at most once, after a little memory was freed for it */
-    public HeapWatch(MemoryUse memory, Runnable end) {
+    public HeapWatch(NodeRuntime runtime, MemoryUse memory, Runnable end) {
+        this.runtime = runtime;
+        this.probe = runtime.heap().newProbe();
         this.memory = memory;
         this.end = end;
     }
@@ -56,22 +59,23 @@ public final class HeapWatch implements AutoCloseable {
 
     public void start() {
         // The first use of a class needs memory, so it must not come when the heap is full.
-        mustEnd(0);
-        LockSupport.parkNanos(0);
-        thread.setDaemon(true);
-        thread.start();
+        mustEnd();
+        runtime.pause(0);
+        worker = runtime.start("heap-watch", this::step);
     }
 
-    private void watch() {
-        for (int failures = 0; !isClosed; failures = lacks(MIN_FREE_BYTES) ? failures + 1 : 0) {
-            if (mustEnd(failures)) {
-                isEnding = true;
-                reserve = null;
-                end.run();
-                return;
-            }
-            LockSupport.parkNanos(PERIOD_NS);
+    private long step() {
+        if (isClosed) {
+            return Agent.END;
         }
+        if (mustEnd()) {
+            isEnding = true;
+            reserve = null;
+            end.run();
+            return Agent.END;
+        }
+        failures = probe.lacks(MIN_FREE_BYTES) ? failures + 1 : 0;
+        return failures == MAX_FAILURES ? 0 : PERIOD_NS;
     }
 
     /** Whether this watch has decided that the node ends. */
@@ -88,18 +92,18 @@ public final class HeapWatch implements AutoCloseable {
      */
     public boolean tryToRun(Runnable step) {
         try {
-            if (!lacks(STEP_BYTES)) {
+            if (!probe.lacks(STEP_BYTES)) {
                 step.run();
                 return true;
             }
         } catch (OutOfMemoryError e) {
             // The caller repeats the step.
         }
-        LockSupport.parkNanos(PERIOD_NS);
+        runtime.pause(PERIOD_NS);
         return false;
     }
 
-    private boolean mustEnd(int failures) {
+    private boolean mustEnd() {
         return memory.hasRunOut() || failures == MAX_FAILURES;
     }
 
@@ -107,24 +111,9 @@ public final class HeapWatch implements AutoCloseable {
     public void close() {
         isClosed = true;
         reserve = null;
-        LockSupport.unpark(thread);
-    }
-
-    private boolean lacks(long bytes) {
-        try {
-            Runtime runtime = Runtime.getRuntime();
-            long freeBytes = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory();
-            if (canary.get() != null && freeBytes >= bytes) {
-                return false;
-            }
-            canary = new SoftReference<>(new Object());
-            List<SoftReference<byte[]>> pieces = new ArrayList<>();
-            while (canary.get() != null && (long) pieces.size() * PIECE_BYTES < bytes) {
-                pieces.add(new SoftReference<>(new byte[PIECE_BYTES]));
-            }
-            return canary.get() == null;
-        } catch (OutOfMemoryError e) {
-            return true;
+        Worker running = worker;
+        if (running != null) {
+            running.wake();
         }
     }
 }

@@ -1,12 +1,13 @@
 package dev.rondo.server.bootstrap.process;
 
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Timer;
-import dev.rondo.server.jvm.Guard;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,18 +20,14 @@ public final class Housekeeping implements Timer, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Housekeeping.class);
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    private final ScheduledThreadPoolExecutor executor;
-    private final long startedNs = System.nanoTime();
+    private final NodeRuntime runtime;
+    private final ScheduledExecutorService executor;
+    private final long startedNs;
 
-    public Housekeeping() {
-        executor = new ScheduledThreadPoolExecutor(1, task -> {
-            Thread thread = new Thread(task, "housekeeping");
-            thread.setDaemon(true);
-            return thread;
-        });
-        executor.setRemoveOnCancelPolicy(true);
-        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        executor.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy()); // drops tasks after close()
+    public Housekeeping(NodeRuntime runtime) {
+        this.runtime = runtime;
+        this.startedNs = runtime.nanoTime();
+        executor = runtime.newScheduler("housekeeping");
     }
 
     /** Runs {@code task} periodically. Runs that were missed during a pause are left out. The task must not block. */
@@ -56,25 +53,34 @@ public final class Housekeeping implements Timer, AutoCloseable {
 
         void schedule() {
             long periodNs = TimeUnit.MILLISECONDS.toNanos(periodMs.getAsLong());
-            executor.schedule(this, nsUntilMultipleOf(periodNs), TimeUnit.NANOSECONDS);
+            Housekeeping.this.schedule(nsUntilMultipleOf(periodNs), this);
         }
 
         @Override
         public void run() {
             Housekeeping.run(task);
             while (!Guard.run(log, "A regular task could not be scheduled", scheduling) && !executor.isShutdown()) {
-                LockSupport.parkNanos(RETRY_NS);
+                runtime.pause(RETRY_NS);
             }
         }
     }
 
     private long nsUntilMultipleOf(long periodNs) {
-        return periodNs - (System.nanoTime() - startedNs) % periodNs;
+        return periodNs - (runtime.nanoTime() - startedNs) % periodNs;
     }
 
     @Override
     public Future<?> after(long delayMs, Runnable task) {
-        return executor.schedule(() -> run(task), delayMs, TimeUnit.MILLISECONDS);
+        return schedule(TimeUnit.MILLISECONDS.toNanos(delayMs), () -> run(task));
+    }
+
+    /** Drops the task after {@link #close}. */
+    private Future<?> schedule(long delayNs, Runnable task) {
+        try {
+            return executor.schedule(task, delayNs, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private static void run(Runnable task) {

@@ -10,6 +10,7 @@ import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,10 +87,10 @@ public final class LogFile extends AppenderBase<ILoggingEvent> {
      */
     private static void redirect(Config config, Logger root, OutputStreamAppender<ILoggingEvent> console)
             throws StartException {
-        Path path = Path.of(config.get(Config.DIR)).resolve(config.get(Config.LOG_FILE));
+        Path path = config.dir().resolve(config.get(Config.LOG_FILE));
         LogFile file = new LogFile(path, console.getEncoder());
         try {
-            Files.createDirectories(Path.of(config.get(Config.DIR)));
+            Folders.create(config.dir());
             file.write(new byte[0]);
         } catch (IOException e) {
             throw new StartException("the logfile " + path + " can't be written: " + e, e);

@@ -14,9 +14,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.OptionalInt;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +83,8 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
      *
      * @param name unless it is empty, each new folder gets the same id for it
      */
-    public static NodeIdFile open(Path folder, String name, ProtocolVersions supported) throws StartException {
+    public static NodeIdFile open(RandomGenerator random, Path folder, String name, ProtocolVersions supported)
+            throws StartException {
         try {
             checkVersion(folder, supported);
         } catch (IOException e) {
@@ -92,7 +93,7 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
         try {
             if (!Files.exists(folder.resolve(FILE_NAME))) {
                 Files.write(folder.resolve(UNJOINED), new byte[0]);
-                write(folder, name.isEmpty() ? NodeId.random(new SecureRandom()) : idOf(name), supported.oldest());
+                write(folder, name.isEmpty() ? NodeId.random(random) : idOf(name), supported.oldest());
             }
             return new NodeIdFile(folder, supported);
         } catch (IOException e) {
@@ -105,8 +106,8 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     }
 
     /** Generates an id, and returns it when it is on disk. */
-    public static NodeId create(Path folder, ClusterVersion version) throws IOException {
-        NodeId id = NodeId.random(new SecureRandom());
+    public static NodeId create(RandomGenerator random, Path folder, ClusterVersion version) throws IOException {
+        NodeId id = NodeId.random(random);
         write(folder, id, version);
         return id;
     }

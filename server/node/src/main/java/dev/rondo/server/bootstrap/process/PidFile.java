@@ -21,7 +21,7 @@ public record PidFile(@Nullable Path path) implements AutoCloseable {
         if (name.isEmpty()) {
             return new PidFile(null);
         }
-        Path path = Path.of(config.get(Config.DIR)).resolve(name);
+        Path path = config.dir().resolve(name);
         try {
             Files.writeString(path, ProcessHandle.current().pid() + "\n");
             return new PidFile(path);

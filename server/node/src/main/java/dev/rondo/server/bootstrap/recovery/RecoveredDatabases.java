@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.recovery;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
@@ -31,13 +32,17 @@ import java.util.stream.Stream;
 
 /** Rebuilds all databases of a replicated server in memory, from the newest copy that can be read. */
 final class RecoveredDatabases implements RecoveredKeys {
+
+    private final NodeRuntime runtime;
     private final CommandTable commands = loggedCommands();
     private final List<Path> unreadable = new ArrayList<>();
     private final Salvage salvage = new Salvage();
     private final boolean hasQuorum;
-    private Databases databases = emptyDatabases();
+    private Databases databases;
 
-    RecoveredDatabases(List<StoredGroup> all) throws IOException {
+    RecoveredDatabases(NodeRuntime runtime, List<StoredGroup> all) throws IOException {
+        this.runtime = runtime;
+        this.databases = emptyDatabases(runtime);
         Deque<StoredGroup> copies =
                 new ArrayDeque<>(all.stream().sorted(StoredGroup.NEWEST_FIRST).toList());
         while (!copies.isEmpty() && !tryToLoad(copies.getFirst())) {
@@ -60,8 +65,8 @@ final class RecoveredDatabases implements RecoveredKeys {
         return new CommandTable(all);
     }
 
-    private static Databases emptyDatabases() {
-        return new Databases(StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, AllTypes.TYPES);
+    private static Databases emptyDatabases(NodeRuntime runtime) {
+        return new Databases(runtime, StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, AllTypes.TYPES);
     }
 
     private boolean tryToLoad(StoredGroup copy) throws IOException {
@@ -79,7 +84,7 @@ final class RecoveredDatabases implements RecoveredKeys {
             throw e; // the file is not damaged
         } catch (IOException e) {
             unreadable.add(copy.checkpoint());
-            databases = emptyDatabases();
+            databases = emptyDatabases(runtime);
             return false;
         }
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap.recovery;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
@@ -45,6 +46,7 @@ final class RecoveredGroups implements RecoveredKeys {
         void accept(List<Slot> slots) throws IOException;
     }
 
+    private final NodeRuntime runtime;
     private Databases databases;
     private Replayer replayer;
     private Quarantine quarantine;
@@ -60,7 +62,8 @@ final class RecoveredGroups implements RecoveredKeys {
     private long keys;
     private final long[] newestVersions = new long[SlotGroups.GROUPS];
 
-    RecoveredGroups(List<StoredGroup> copies, long nowMs) throws IOException {
+    RecoveredGroups(NodeRuntime runtime, List<StoredGroup> copies, long nowMs) throws IOException {
+        this.runtime = runtime;
         this.nowMs = nowMs;
         startEmpty();
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
@@ -69,7 +72,7 @@ final class RecoveredGroups implements RecoveredKeys {
     }
 
     private void startEmpty() {
-        databases = Databases.sharded(1, AllTypes.TYPES);
+        databases = Databases.sharded(runtime, 1, AllTypes.TYPES);
         quarantine = salvage.quarantineOf(databases);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
     }

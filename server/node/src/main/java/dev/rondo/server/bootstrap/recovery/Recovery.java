@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.security.ProtocolVersions;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.cluster.raft.StoredGroup;
@@ -31,6 +32,7 @@ public final class Recovery {
     /** A new file system has this folder. */
     private static final String LOST_AND_FOUND = "lost+found";
 
+    private final NodeRuntime runtime;
     private final List<SurvivingFolder> folders = new ArrayList<>();
     private final Form form;
     private final RecoveredKeys groups;
@@ -40,7 +42,8 @@ public final class Recovery {
      *
      * @throws IOException with a sentence for the user
      */
-    public Recovery(List<Path> paths, long nowMs) throws IOException {
+    public Recovery(NodeRuntime runtime, List<Path> paths, long nowMs) throws IOException {
+        this.runtime = runtime;
         for (Path path : paths) {
             SurvivingFolder folder = SurvivingFolder.read(path);
             folders.add(folder);
@@ -51,7 +54,9 @@ public final class Recovery {
         this.form = folders.get(0).form();
         List<StoredGroup> copies =
                 folders.stream().flatMap(each -> each.raft().groups().stream()).toList();
-        this.groups = form == Form.SHARDED ? new RecoveredGroups(copies, nowMs) : new RecoveredDatabases(copies);
+        this.groups = form == Form.SHARDED
+                ? new RecoveredGroups(runtime, copies, nowMs)
+                : new RecoveredDatabases(runtime, copies);
     }
 
     /** A sentence for each folder with a WAL that could be read only in part. */
@@ -74,8 +79,7 @@ public final class Recovery {
         if (Files.exists(file)) {
             throw new IOException(file + " exists already; name a new file");
         }
-        Path folder =
-                Files.createDirectories(requireNonNull(file.toAbsolutePath().getParent()));
+        Path folder = Folders.create(requireNonNull(file.toAbsolutePath().getParent()));
         Path unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".part");
         try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
             RdbFileWriter writer = new RdbFileWriter(channel);
@@ -94,7 +98,7 @@ public final class Recovery {
     /** Writes the data folder of a new node, which is the only member of a new cluster. */
     public void writeFolder(Path folder) throws IOException {
         checkIsOutside(folder);
-        Files.createDirectories(folder);
+        Folders.create(folder);
         if (!contentOf(folder).isEmpty()) {
             throw new IOException(folder + " is not empty; name a new folder");
         }
@@ -108,9 +112,8 @@ public final class Recovery {
 
     private void fill(Path folder) throws IOException {
         StateFile.of(state()).write(folder);
-        NodeId node = NodeIdFile.create(folder, ProtocolVersions.SUPPORTED.newest());
-        RaftFolder.in(folder, form).found(node, SlotGroups.count(form), groups::writeCheckpoint);
-        Folders.forceParentOf(folder);
+        NodeId node = NodeIdFile.create(runtime.secureRandom(), folder, ProtocolVersions.SUPPORTED.newest());
+        RaftFolder.in(folder, form).found(runtime, node, SlotGroups.count(form), groups::writeCheckpoint);
     }
 
     private StateDocument state() {

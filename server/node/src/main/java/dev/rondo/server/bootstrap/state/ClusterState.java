@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.client.Client;
@@ -48,17 +49,17 @@ public final class ClusterState implements SharedState, AutoCloseable {
     /** The longest wait for a change that never fails. A client that misses a script gets NOSCRIPT and sends it. */
     private static final long BRIEF_WAIT_MS = 1000;
 
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Config config;
     private final ScriptLanes lanes;
-    private final StateStore store = new StateStore(System::currentTimeMillis);
+    private final StateStore store;
     private final StateFile stored;
     private final SharedSettings settings;
     private final SharedCode code;
     private final StateThread thread;
     private final LongAdder unconfirmed = new LongAdder();
-    private final RateLimitedWarning warning =
-            new RateLimitedWarning(log, "changes of the cluster's state not confirmed");
+    private final RateLimitedWarning warning;
 
     // Set by open; guarded by the store.
     private ConfiguredUsers configuredUsers;
@@ -74,6 +75,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
     public ClusterState(
             ClusterService cluster, Config config, Path folder, ScriptLanes lanes, Consumer<LibraryAnnouncement> aof)
             throws StartException {
+        this.runtime = cluster.runtime();
+        this.store = new StateStore(runtime::wallMs);
+        this.warning = new RateLimitedWarning(runtime, log, "changes of the cluster's state not confirmed");
         try {
             this.stored = StateFile.read(folder);
         } catch (IOException e) {
@@ -123,7 +127,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
     /** Adds the libraries that this node has loaded since {@link #joined}. Returns when they are on disk. */
     public void keepLoadedLibraries() throws IOException {
         code.adoptLoadedLibraries();
-        String failure = thread.confirm(new Requirement.OneDisk()).join();
+        String failure = runtime.join(thread.confirm(new Requirement.OneDisk()));
         if (!failure.isEmpty()) {
             throw new IOException("the function libraries can't be kept: " + failure);
         }
@@ -135,7 +139,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
         synchronized (store) {
             edits.apply();
         }
-        briefConfirmation().join();
+        runtime.join(briefConfirmation());
         if (store.document().sizeBytes(StateKind.LIBRARY) > 0) {
             lanes.libraryChanges().awaitApplied();
         }
@@ -239,7 +243,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
                     StateKind.SCRIPT, Map.of(sha1, StateEntry.of(store.nextVersion(StateKind.SCRIPT), text)))));
         }
         // A script that another client has just loaded, on any node, may still be on its way.
-        if (known == null || System.currentTimeMillis() - known.version() < BRIEF_WAIT_MS) {
+        if (known == null || runtime.wallMs() - known.version() < BRIEF_WAIT_MS) {
             client.awaitConfirmation(briefConfirmation());
         }
     }
@@ -284,8 +288,8 @@ public final class ClusterState implements SharedState, AutoCloseable {
     }
 
     private CompletableFuture<String> briefConfirmation() {
-        return thread.confirm(new Requirement.OneDisk())
-                .completeOnTimeout("", BRIEF_WAIT_MS, TimeUnit.MILLISECONDS)
+        return runtime.completeOnTimeout(
+                        thread.confirm(new Requirement.OneDisk()), "", TimeUnit.MILLISECONDS.toNanos(BRIEF_WAIT_MS))
                 .thenApply(reason -> "");
     }
 

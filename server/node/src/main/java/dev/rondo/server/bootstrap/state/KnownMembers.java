@@ -4,6 +4,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.status.SlotCoverage;
 import dev.rondo.server.state.StateMembers;
@@ -18,11 +19,15 @@ import java.util.concurrent.TimeUnit;
  * {@code away-timeout} is over. Confined to one thread.
  */
 final class KnownMembers {
+
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Map<NodeId, String> former = new HashMap<>();
-    private final long startNs = System.nanoTime();
+    private final long startNs;
 
     KnownMembers(ClusterService cluster, Map<String, String> stored) {
+        this.runtime = cluster.runtime();
+        this.startNs = runtime.nanoTime();
         this.cluster = cluster;
         stored.forEach((id, address) -> former.put(new NodeId(id), address));
     }
@@ -32,7 +37,7 @@ final class KnownMembers {
         Map<NodeId, String> away = new HashMap<>();
         table.away().forEach(each -> away.put(each.member().id(), each.member().address()));
         table.members().forEach(each -> away.put(each.id(), each.address()));
-        boolean isOver = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNs)
+        boolean isOver = TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime() - startNs)
                 > table.settings().awayTimeoutMs();
         former.entrySet()
                 .removeIf(each -> isOver || away.containsKey(each.getKey()) || away.containsValue(each.getValue()));

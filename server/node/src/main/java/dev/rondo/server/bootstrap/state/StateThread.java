@@ -2,8 +2,9 @@ package dev.rondo.server.bootstrap.state;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.proto.StateProtos.StateStatus;
 import dev.rondo.server.state.Requirement;
 import dev.rondo.server.state.StateDocument;
@@ -19,7 +20,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -30,7 +30,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the {@link StateReplicator} on a thread of its own, with the real clock, disk and transport. Thread-safe. */
+/** Runs the {@link StateReplicator} on a thread of its own, with the disk and transport of the node. Thread-safe. */
 final class StateThread implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StateThread.class);
     private static final long TICK_MS = 100;
@@ -39,17 +39,14 @@ final class StateThread implements AutoCloseable {
     private static final long SAVE_RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_TIMEOUT_S = 5;
 
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Path folder;
     private final StateStore store;
     private final BiConsumer<StateDocument, Boolean> merge;
     private final Supplier<Map<String, String>> configured;
     private final StateReplicator replicator;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(task -> {
-        Thread made = new Thread(task, "cluster-state");
-        made.setDaemon(true);
-        return made;
-    });
+    private final ScheduledExecutorService thread;
     private final AtomicBoolean isWorkDue = new AtomicBoolean();
     private final LongAdder saveErrors = new LongAdder();
     private volatile int behind;
@@ -71,6 +68,8 @@ final class StateThread implements AutoCloseable {
             StateStore store,
             BiConsumer<StateDocument, Boolean> merge,
             Supplier<Map<String, String>> configured) {
+        this.runtime = cluster.runtime();
+        this.thread = runtime.newScheduler("cluster-state");
         this.cluster = cluster;
         this.folder = folder;
         this.written = stored;
@@ -101,7 +100,7 @@ final class StateThread implements AutoCloseable {
 
     private <T> T call(Callable<T> task) throws IOException {
         try {
-            return thread.submit(task).get();
+            return runtime.get(thread.submit(task));
         } catch (RejectedExecutionException | CancellationException e) {
             throw new IOException("stopped while it got the cluster's state", e);
         } catch (ExecutionException e) {
@@ -125,23 +124,23 @@ final class StateThread implements AutoCloseable {
     private void work() {
         isWorkDue.set(false);
         Guard.run(log, "The cluster's state can't be replicated", () -> {
-            replicator.work(System.nanoTime());
+            replicator.work(runtime.nanoTime());
             behind = replicator.behind();
         });
     }
 
     /** Waits until this node has the state of the other members, however long this takes. */
     void catchUp() throws IOException, InterruptedException {
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         long remindedAtNs = startNs;
         Callable<Boolean> attempt = () -> {
-            replicator.work(System.nanoTime());
-            return replicator.catchUp(System.nanoTime() - startNs);
+            replicator.work(runtime.nanoTime());
+            return replicator.catchUp(runtime.nanoTime() - startNs);
         };
         while (!call(attempt)) {
-            TimeUnit.MILLISECONDS.sleep(CATCH_UP_POLL_MS);
-            if (System.nanoTime() - remindedAtNs > REMINDER_NS) {
-                remindedAtNs = System.nanoTime();
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(CATCH_UP_POLL_MS));
+            if (runtime.nanoTime() - remindedAtNs > REMINDER_NS) {
+                remindedAtNs = runtime.nanoTime();
                 log.warn("This node does not serve yet: it waits for the cluster's users and settings. Check that"
                         + " the nodes reach one another at the bus port + 100");
             }
@@ -150,10 +149,10 @@ final class StateThread implements AutoCloseable {
 
     /** See {@link StateReplicator#confirm}. The result comes even if the disk hangs. */
     CompletableFuture<String> confirm(Requirement requirement) {
-        CompletableFuture<String> outcome = replicator.confirm(requirement, System.nanoTime());
+        CompletableFuture<String> outcome = replicator.confirm(requirement, runtime.nanoTime());
         wake();
-        return outcome.completeOnTimeout(
-                "this node's disk does not answer", 2 * StateReplicator.CONFIRM_TIMEOUT_NS, TimeUnit.NANOSECONDS);
+        return runtime.completeOnTimeout(
+                outcome, "this node's disk does not answer", 2 * StateReplicator.CONFIRM_TIMEOUT_NS);
     }
 
     /** See {@link StateReplicator#behind}. */
@@ -170,7 +169,7 @@ final class StateThread implements AutoCloseable {
     public void close() {
         thread.shutdown();
         try {
-            if (!thread.awaitTermination(CLOSE_TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (!runtime.await(thread::awaitTermination, TimeUnit.SECONDS.toNanos(CLOSE_TIMEOUT_S))) {
                 log.warn("The last changes of the cluster's state may not be on disk");
             }
         } catch (InterruptedException e) {
@@ -201,7 +200,7 @@ final class StateThread implements AutoCloseable {
             synchronized (store) {
                 next = new StateFile(store.document(), configured.get(), present.addresses());
             }
-            if (!next.equals(written) && (!isDiskFailing || System.nanoTime() - failedAtNs > SAVE_RETRY_NS)) {
+            if (!next.equals(written) && (!isDiskFailing || runtime.nanoTime() - failedAtNs > SAVE_RETRY_NS)) {
                 write(next);
             }
             if (!next.equals(written)) {
@@ -222,7 +221,7 @@ final class StateThread implements AutoCloseable {
                 }
                 saveErrors.increment();
                 isDiskFailing = true;
-                failedAtNs = System.nanoTime();
+                failedAtNs = runtime.nanoTime();
             }
         }
     }

@@ -4,15 +4,16 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,7 @@ final class ClusterFile {
 
     /** Creates the folder if it is missing. */
     ClusterFile(Path folder) throws IOException {
-        this.folder = Files.createDirectories(folder);
+        this.folder = Folders.create(folder);
         this.file = folder.resolve(NAME);
         load();
     }
@@ -87,8 +88,8 @@ final class ClusterFile {
     }
 
     /** Begins a new cluster. */
-    void found() throws IOException {
-        write(NodeId.random(new SecureRandom()).hex(), List.of());
+    void found(RandomGenerator random) throws IOException {
+        write(NodeId.random(random).hex(), List.of());
     }
 
     /** Chooses the first members of the groups, for good. */

@@ -4,10 +4,7 @@ import dev.rondo.raft.wal.WriteRetry;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.file.Folders;
-import java.io.File;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -86,8 +83,9 @@ final class DiskBudget implements WriteRetry {
     }
 
     private Sizes readSizes() {
-        File[] segments = Objects.requireNonNullElse(folder.wal().toFile().listFiles(), new File[0]);
-        long logBytes = Arrays.stream(segments).mapToLong(File::length).sum();
+        long logBytes = Folders.listOrEmpty(folder.wal()).stream()
+                .mapToLong(Folders::sizeOrZero)
+                .sum();
         return new Sizes(
                 freeBytes.getAsLong(), logBytes, CheckpointFolder.usage(folder.checkpoints()), reserve.bytes());
     }

@@ -1,11 +1,12 @@
 package dev.rondo.server.cluster.raft;
 
-import java.io.File;
-import java.io.FileOutputStream;
+import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.RandomAccessFile;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,14 +23,14 @@ final class DiskReserve {
 
     private static final Logger log = LoggerFactory.getLogger(DiskReserve.class);
 
-    private final File file;
+    private final Path file;
 
     DiskReserve(Path file) {
-        this.file = file.toFile();
+        this.file = file;
     }
 
     long bytes() {
-        return file.length();
+        return Folders.sizeOrZero(file);
     }
 
     /** Grows a little towards the size of the WAL, within the limits. So a node with few writes pays little. */
@@ -38,7 +39,7 @@ final class DiskReserve {
         if (bytes() >= wanted) {
             return;
         }
-        try (OutputStream out = new FileOutputStream(file, true)) {
+        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
             byte[] zeros = new byte[STEP_BYTES];
             for (long size = bytes(); size < wanted; size += STEP_BYTES) {
                 out.write(zeros);
@@ -53,8 +54,8 @@ final class DiskReserve {
         if (bytes() == 0) {
             return false;
         }
-        try (RandomAccessFile open = new RandomAccessFile(file, "rw")) {
-            open.setLength(Math.max(0, open.length() - STEP_BYTES));
+        try (FileChannel open = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            open.truncate(Math.max(0, open.size() - STEP_BYTES));
             return true;
         } catch (IOException e) {
             log.debug("{} can't shrink now", file, e);

@@ -81,10 +81,11 @@ final class Founding {
                 && !heard.contains(null)
                 && service.transport().nanosWithoutCallForPredecessor() > QUIET_NS) {
             if (firstKeys != null) {
-                new RaftFolder(file.folder()).found(service.self().id(), peerTable.groupCount(), firstKeys);
+                new RaftFolder(file.folder())
+                        .found(service.runtime(), service.self().id(), peerTable.groupCount(), firstKeys);
                 file.load();
             } else if (!othersBringData && service.bus().isCoordinator()) {
-                file.found();
+                file.found(service.runtime().secureRandom());
             }
         }
         return file.cluster() != null;

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft;
 
 import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -20,14 +21,18 @@ import org.slf4j.LoggerFactory;
  * knows the sizes too, but not the data that this node has yet to drop. For one thread at a time.
  */
 final class GroupAdmission {
-    private final RateLimitedWarning refusals = new RateLimitedWarning(
-            LoggerFactory.getLogger(GroupAdmission.class), "refusals to become a replica; raise this node's memory");
+    private final RateLimitedWarning refusals;
     private final long self;
     private final Keyspace keyspace;
     private final Map<Integer, SyncBudget.Reservation> reservations = new HashMap<>();
     private volatile @Nullable String refusal;
 
     GroupAdmission(long self, Keyspace keyspace) {
+        NodeRuntime runtime = keyspace.runtime();
+        this.refusals = new RateLimitedWarning(
+                runtime,
+                LoggerFactory.getLogger(GroupAdmission.class),
+                "refusals to become a replica; raise this node's memory");
         this.self = self;
         this.keyspace = keyspace;
     }

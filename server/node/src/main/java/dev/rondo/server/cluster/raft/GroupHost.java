@@ -11,6 +11,7 @@ import dev.rondo.raft.node.Network;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.node.RaftThread;
 import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.GroupPlacement;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
@@ -23,16 +24,14 @@ import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -88,7 +87,7 @@ final class GroupHost implements AutoCloseable {
     private final @Nullable LeaderTerm[] terms = new LeaderTerm[SlotGroups.GROUPS]; // at the last tick
     private final GroupStats stats = new GroupStats();
     private final HandoverLimit handovers;
-    private final LongSupplier nanoTime;
+    private final NodeRuntime runtime;
     private volatile boolean isLeaving;
     private final int[] notCounted = new int[SlotGroups.GROUPS];
     private long lookedAtNs;
@@ -99,54 +98,52 @@ final class GroupHost implements AutoCloseable {
     private final long[] servedSinceNs = new long[SlotGroups.GROUPS];
 
     private GroupHost(
+            NodeRuntime runtime,
             String cluster,
             WriteAheadLog store,
             DiskBudget disk,
             MemberIdFile identities,
             Network network,
             GroupData data,
-            ServedGroups served,
-            LongSupplier nanoTime) {
+            Duration electionTimeout,
+            ServedGroups served) {
         this.identities = identities;
-        this.nanoTime = nanoTime;
-        this.handovers = new HandoverLimit(nanoTime);
-        this.lookedAtNs = nanoTime.getAsLong();
+        this.runtime = runtime;
+        this.handovers = new HandoverLimit(runtime::nanoTime);
+        this.lookedAtNs = runtime.nanoTime();
         this.cluster = cluster;
         this.store = store;
         this.disk = disk;
         this.groupCount = data.options().groups();
         this.served = served;
         this.data = data;
-        this.writer = Executors.newSingleThreadExecutor(task -> {
-            Thread created = new Thread(task, "raft-log");
-            created.setDaemon(true);
-            return created;
-        });
+        this.writer = runtime.newExecutor("raft-log", 1);
         this.node = new RaftNode(
                 identities::in,
-                data.options(),
-                new Environment(store, writer, network, System::nanoTime, new SplittableRandom()),
+                data.options().withElectionTimeout(electionTimeout),
+                new Environment(store, writer, network, runtime::nanoTime, runtime.newRandom()),
                 data.stateMachine());
-        this.thread = new RaftThread(node);
+        this.thread = new RaftThread(runtime, node);
     }
 
     /** Opens the log below a folder. The groups in it wait for {@link #start}. */
     static GroupHost open(
+            NodeRuntime runtime,
             RaftFolder folder,
             String cluster,
             long number,
             Network network,
             GroupData data,
-            ServedGroups served,
-            LongSupplier nanoTime)
+            Duration electionTimeout,
+            ServedGroups served)
             throws IOException {
         DiskBudget disk =
-                new DiskBudget(folder, () -> Folders.freeBytes(folder.path()), nanoTime, LockSupport::parkNanos);
-        WriteAheadLog store =
-                WriteAheadLog.open(folder.wal(), cluster, number, data.options().isLogOnDisk(), disk);
+                new DiskBudget(folder, () -> Folders.freeBytes(folder.path()), runtime::nanoTime, runtime::pause);
+        WriteAheadLog store = WriteAheadLog.open(
+                runtime, folder.wal(), cluster, number, data.options().isLogOnDisk(), disk);
         try {
             MemberIdFile identities = new MemberIdFile(folder.departures(), store.self(), store.isEmpty());
-            return new GroupHost(cluster, store, disk, identities, network, data, served, nanoTime);
+            return new GroupHost(runtime, cluster, store, disk, identities, network, data, electionTimeout, served);
         } catch (IOException | RuntimeException | Error e) {
             try {
                 store.close();
@@ -198,6 +195,11 @@ final class GroupHost implements AutoCloseable {
     /** See {@link RaftGroup#sendingTo}. */
     void sendingTo(NodeId peer) {
         node.sendingTo(PeerTable.number(peer));
+    }
+
+    /** See {@link RaftGroup#disconnectedFrom}. */
+    void disconnectedFrom(NodeId peer) {
+        node.disconnectedFrom(PeerTable.number(peer));
     }
 
     /** The number of other nodes that have every committed change: the least of all groups that this node serves. */
@@ -312,7 +314,7 @@ final class GroupHost implements AutoCloseable {
         data.tick(node, plans::awaitsVoter);
         handovers.tick(group -> isLedElsewhere(group, peerTable));
 
-        long nowNs = nanoTime.getAsLong();
+        long nowNs = runtime.nanoTime();
         boolean isLookDue = nowNs - lookedAtNs > LOOK_NS;
         GroupPlan plan = plans.plan();
         firstGroup = (firstGroup + 1) % groupCount;
@@ -456,7 +458,7 @@ final class GroupHost implements AutoCloseable {
 
     private GroupPlacement placement(int group, PeerTable peerTable, PlanGossip plans) {
         List<MemberId> heard = peerTable.candidates(group, FRESH_NS);
-        boolean mayHandOver = nanoTime.getAsLong() - servedSinceNs[group] > MIN_LEADERSHIP_NS;
+        boolean mayHandOver = runtime.nanoTime() - servedSinceNs[group] > MIN_LEADERSHIP_NS;
         return new GroupPlacement(
                 group,
                 plans.plan(),
@@ -516,15 +518,15 @@ final class GroupHost implements AutoCloseable {
      * Hands the leaderships to other voters, if there are any. Returns when they have taken over, or after some time.
      */
     void passOnAll(PeerTable peerTable) {
-        long deadlineNs = nanoTime.getAsLong() + CLOSE_NS;
+        long deadlineNs = runtime.nanoTime() + CLOSE_NS;
         List<Integer> led = IntStream.range(0, groupCount)
                 .filter(group -> served.of(group) != null)
                 .boxed()
                 .toList();
         do {
             led.stream().filter(group -> served.of(group) != null).forEach(group -> passOn(group, peerTable));
-            LockSupport.parkNanos(RETRY_NS);
-        } while (nanoTime.getAsLong() - deadlineNs < 0 && !areElsewhere(led, peerTable));
+            runtime.pause(RETRY_NS);
+        } while (runtime.nanoTime() - deadlineNs < 0 && !areElsewhere(led, peerTable));
     }
 
     /** Asks another voter to lead a group. Does nothing if one is already asked. */
@@ -570,7 +572,7 @@ final class GroupHost implements AutoCloseable {
         thread.close();
         writer.shutdown();
         try {
-            if (writer.awaitTermination(WRITE_TIMEOUT_S, TimeUnit.SECONDS)) {
+            if (runtime.await(writer::awaitTermination, TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_S))) {
                 store.close();
             }
         } catch (InterruptedException e) {

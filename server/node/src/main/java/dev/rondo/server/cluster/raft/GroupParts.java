@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
@@ -17,6 +18,7 @@ import java.util.function.IntUnaryOperator;
  * @param replicas the number of other voters of a group
  */
 public record GroupParts(
+        NodeRuntime runtime,
         Databases databases,
         ServedGroups served,
         CheckpointFolder checkpoints,

@@ -1,8 +1,9 @@
 package dev.rondo.server.cluster.raft;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.group.Group;
-import dev.rondo.server.jvm.Guard;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -20,6 +21,7 @@ final class PrimarySwitch {
     /** Each attempt disturbs the clients, so the node waits before it tries again by itself. */
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
+    private final NodeRuntime runtime;
     private final List<Group.Drain> drains = new CopyOnWriteArrayList<>();
     private final Runnable prepare;
     private final Supplier<Member> transfer;
@@ -31,7 +33,8 @@ final class PrimarySwitch {
      * @param prepare runs before the drains, and may wait
      * @param transfer waits for the new primary and returns it, or throws
      */
-    PrimarySwitch(Runnable prepare, Supplier<Member> transfer) {
+    PrimarySwitch(NodeRuntime runtime, Runnable prepare, Supplier<Member> transfer) {
+        this.runtime = runtime;
         this.prepare = prepare;
         this.transfer = transfer;
     }
@@ -52,16 +55,14 @@ final class PrimarySwitch {
     synchronized CompletableFuture<Member> begin(boolean forces) {
         isForced = forces || isForced && isUnderWay();
         if (last == null || last.isDone()) {
-            last = CompletableFuture.supplyAsync(
-                    this::run,
-                    task -> RaftCluster.daemon("primary-switch").newThread(task).start());
+            last = CompletableFuture.supplyAsync(this::run, task -> runtime.spawn("primary-switch", task));
         }
         return last.copy();
     }
 
     /** Forces a switch, unless one has just failed. */
     synchronized void beginWhenRested() {
-        if (last == null || !last.isCompletedExceptionally() || System.nanoTime() - endedAtNs > PAUSE_NS) {
+        if (last == null || !last.isCompletedExceptionally() || runtime.nanoTime() - endedAtNs > PAUSE_NS) {
             begin(true);
         }
     }
@@ -75,15 +76,15 @@ final class PrimarySwitch {
             log.warn("The switch of the primary has failed: {}", e.getMessage());
             throw e;
         } finally {
-            endedAtNs = System.nanoTime();
+            endedAtNs = runtime.nanoTime();
             drains.forEach(each -> Guard.run(log, "Clients can't go on after a switch", each::end));
         }
     }
 
     private void drain() {
         try {
-            CompletableFuture.allOf(drains.stream().map(Group.Drain::begin).toArray(CompletableFuture<?>[]::new))
-                    .join();
+            runtime.join(CompletableFuture.allOf(
+                    drains.stream().map(Group.Drain::begin).toArray(CompletableFuture<?>[]::new)));
         } catch (CompletionException e) {
             if (!isForced) {
                 throw new IllegalStateException("A request still runs after shutdown-timeout.", e);

@@ -12,6 +12,8 @@ import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.wal.PacketCodec;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
@@ -30,7 +32,6 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.group.Group;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Slot;
@@ -44,6 +45,7 @@ import dev.rondo.server.transport.Purpose;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -54,13 +56,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -108,12 +107,14 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private static final Heartbeat NOTHING = new Heartbeat("", null, List.of(), 0, List.of());
     private static final Comparator<Member> BY_ID = Comparator.comparing(Member::id);
 
+    private final NodeRuntime runtime;
     private final ClusterService service;
     private final ClusterFile file;
     private final ClusterClock clock;
+    private final Duration electionTimeout;
     private final PeerTable peerTable;
     private final ServedGroups served = new ServedGroups();
-    private final LeaderWaitTimeout leaderWaitTimeout = new LeaderWaitTimeout(System::nanoTime);
+    private final LeaderWaitTimeout leaderWaitTimeout;
     private final LeaderlessSlots leaderless;
     private final GroupData data;
     private final @Nullable ReplicatedGroup replicated; // null in a sharded cluster
@@ -124,11 +125,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final PlanGossip plans;
     private final PeerDisks disks;
     private final GroupHealth health;
-    private final ExecutorService loader = Executors.newFixedThreadPool(LOADERS, daemon("raft-loader"));
-    private final ExecutorService replayer = Executors.newFixedThreadPool(REPLAYERS, daemon("raft-replayer"));
-    private final ExecutorService files = Executors.newSingleThreadExecutor(daemon("raft-copies"));
-    private final ExecutorService lookups = Executors.newSingleThreadExecutor(daemon("raft-seeds"));
-    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(daemon("raft-members"));
+    private final ExecutorService loader;
+    private final ExecutorService replayer;
+    private final ExecutorService files;
+    private final ExecutorService lookups;
+    private final ScheduledExecutorService timer;
     private final Consumer<Boolean> holdBack;
     /** The members that the nodes of the bus agree on. */
     private volatile List<Member> agreed = List.of();
@@ -136,9 +137,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final Map<NodeId, Member> met = new ConcurrentHashMap<>();
 
     private volatile @Nullable GroupHost host; // null until this node belongs to a cluster
-    private final RateLimitedWarning strangers = new RateLimitedWarning(
-            log,
-            "messages ignored of nodes that belong to another Raft cluster; stop them, or give them an empty folder");
+    private final RateLimitedWarning strangers;
     /** Tells messages of different clusters apart; 0 while this node does not belong to one. */
     private volatile long clusterMark;
 
@@ -174,6 +173,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             Form form,
             Function<GroupParts, GroupData> newData,
             ClusterClock clock,
+            Duration electionTimeout,
             Path folder,
             List<String> seeds,
             Supplier<PlacementSettings> settings,
@@ -181,11 +181,23 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             Consumer<Boolean> holdBack,
             Consumer<String> stop)
             throws IOException {
+        this.runtime = service.runtime();
+        this.leaderWaitTimeout = new LeaderWaitTimeout(runtime::nanoTime);
+        this.loader = runtime.newExecutor("raft-loader", LOADERS);
+        this.replayer = runtime.newExecutor("raft-replayer", REPLAYERS);
+        this.files = runtime.newExecutor("raft-copies", 1);
+        this.lookups = runtime.newExecutor("raft-seeds", 1);
+        this.timer = runtime.newScheduler("raft-members");
+        this.strangers = new RateLimitedWarning(
+                runtime,
+                log,
+                "messages ignored of nodes that belong to another Raft cluster; stop them, or give them an empty folder");
         this.holdBack = holdBack;
+        this.electionTimeout = electionTimeout;
         this.service = service;
-        this.peerTable = new PeerTable(service.self().id(), SlotGroups.count(form), System::nanoTime);
-        this.plans = new PlanGossip(service.self(), peerTable, databases.get(0), settings, System::nanoTime);
-        this.disks = new PeerDisks(service.self().id(), System::nanoTime);
+        this.peerTable = new PeerTable(service.self().id(), SlotGroups.count(form), runtime::nanoTime);
+        this.plans = new PlanGossip(service.self(), peerTable, databases.get(0), settings, runtime::nanoTime);
+        this.disks = new PeerDisks(service.self().id(), runtime::nanoTime);
         this.health = new GroupHealth(peerTable, plans);
         this.databases = databases;
         this.stop = stop;
@@ -197,11 +209,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.clock = clock;
         databases.expireOnlyAt(clock::isAgreed);
         this.transfers = new CheckpointTransfers(
-                checkpoints, this::send, peerTable::node, System::nanoTime, files, this::isSound);
+                checkpoints, this::send, peerTable::node, runtime::nanoTime, files, this::isSound);
         this.replicated = form == Form.REPLICATED
-                ? new ReplicatedGroup(service.self(), peerTable, served, met, this::passOn, this::isRepairing)
+                ? new ReplicatedGroup(runtime, service.self(), peerTable, served, met, this::passOn, this::isRepairing)
                 : null;
         this.data = newData.apply(new GroupParts(
+                runtime,
                 databases,
                 served,
                 checkpoints,
@@ -218,24 +231,17 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    static ThreadFactory daemon(String name) {
-        return task -> {
-            Thread thread = new Thread(task, name);
-            thread.setDaemon(true);
-            return thread;
-        };
-    }
-
     private GroupHost open(String cluster) throws IOException {
         clusterMark = Long.parseUnsignedLong(cluster.substring(0, MARK_DIGITS), 16);
         GroupHost opened = GroupHost.open(
+                runtime,
                 new RaftFolder(file.folder()),
                 cluster,
                 PeerTable.number(service.self().id()),
                 this::send,
                 data,
-                served,
-                System::nanoTime);
+                electionTimeout,
+                served);
         if (replicated != null) {
             opened.switchBy(replicated::resign);
         }
@@ -401,11 +407,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     public void start() throws InterruptedException {
         repeat(this::tick);
         repeat(this::lookForMajorities);
-        long remindAtNs = System.nanoTime() + REMINDER_NS;
+        long remindAtNs = runtime.nanoTime() + REMINDER_NS;
         while (!isKnown && !timer.isShutdown()) {
-            TimeUnit.MILLISECONDS.sleep(10);
-            if (System.nanoTime() - remindAtNs > 0) {
-                remindAtNs = System.nanoTime() + REMINDER_NS;
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(10));
+            if (runtime.nanoTime() - remindAtNs > 0) {
+                remindAtNs = runtime.nanoTime() + REMINDER_NS;
                 if (host != null) {
                     log.warn(
                             "{}: a majority of the nodes with their data must be there."
@@ -496,6 +502,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 found(running);
             }
             service.transport().takeAdvanced(Purpose.BULK).forEach(running::sendingTo);
+            service.transport().takeDisconnected(Purpose.CONTROL).forEach(running::disconnectedFrom);
             plans.tick();
             running.tick(peerTable, plans);
             transfers.tick();
@@ -678,7 +685,9 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             long theirs = message.getLong();
             boolean isBeginning = kind == PeerSender.Kind.HEARTBEAT && (theirs == 0 || clusterMark == 0);
             if (theirs != clusterMark && !isBeginning) {
-                strangers.happened(from.hex());
+                if (clusterMark != 0) { // otherwise the sender has only joined the common cluster first
+                    strangers.happened(from.hex());
+                }
                 return;
             }
             Supplier<byte[]> body = () -> Arrays.copyOfRange(buffer, offset + HEAD_BYTES, offset + length);
@@ -860,10 +869,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         isRetiring = true;
         service.bus().setState(MemberState.LEAVING); // otherwise the node would count as away afterwards
         NodeId self = service.self().id();
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         long movedNs = startNs;
         while (health.needs(PeerTable.number(self)) || service.bus().table().state(self) == MemberState.UP) {
-            long nowNs = System.nanoTime();
+            long nowNs = runtime.nanoTime();
             movedNs = health.movingGroups(peerTable.statuses(SILENT_NS)) > 0 ? nowNs : movedNs;
             if (nowNs - movedNs > STANDSTILL_NS) {
                 log.warn("The handover is incomplete, because Raft groups lack a quorum or room on other nodes");
@@ -872,7 +881,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             if (nowNs - startNs > TimeUnit.MILLISECONDS.toNanos(timeoutMs) || timer.isShutdown()) {
                 return false;
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
+            runtime.pause(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
         }
         return true;
     }
@@ -907,17 +916,17 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /** Waits until the last writes of a replicated server are committed. Their replies may have left before. */
     public void drain(long timeoutMs) {
-        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        while (group() != null && served.waitingBytes() > 0 && System.nanoTime() - endNs < 0) {
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
+        long endNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        while (group() != null && served.waitingBytes() > 0 && runtime.nanoTime() - endNs < 0) {
+            runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 
     @Override
     public void close() {
-        timer.shutdownNow();
+        timer.shutdownNow(); // first, because a tick uses all that is closed below
         try {
-            if (!timer.awaitTermination(LAST_TICK_S, TimeUnit.SECONDS)) { // a tick uses all that is closed below
+            if (!runtime.await(timer::awaitTermination, TimeUnit.SECONDS.toNanos(LAST_TICK_S))) {
                 log.warn("A regular task of the Raft groups does not end");
             }
         } catch (InterruptedException e) {

@@ -12,6 +12,7 @@ import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
 import dev.rondo.raft.wal.WalContents;
 import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.config.Form;
@@ -100,14 +101,14 @@ public record RaftFolder(Path path) {
      * Writes the folder of a new cluster with a new id. The node is the only member of all groups. After a crash, the
      * folder is complete or has no cluster.
      */
-    public void found(NodeId node, int groups, CheckpointSource source) throws IOException {
+    public void found(NodeRuntime runtime, NodeId node, int groups, CheckpointSource source) throws IOException {
         if (hasCluster()) {
             throw new IOException(path + " has the data of a cluster already");
         }
         Path unfinished = path.resolveSibling(path.getFileName() + ".part");
         Folders.delete(unfinished);
         try {
-            new RaftFolder(unfinished).fill(node, groups, source);
+            new RaftFolder(unfinished).fill(runtime, node, groups, source);
             Folders.delete(path);
             Files.move(unfinished, path);
             Folders.forceParentOf(path);
@@ -116,11 +117,12 @@ public record RaftFolder(Path path) {
         }
     }
 
-    private void fill(NodeId node, int groups, CheckpointSource source) throws IOException {
+    private void fill(NodeRuntime runtime, NodeId node, int groups, CheckpointSource source) throws IOException {
         ClusterFile cluster = new ClusterFile(path);
-        cluster.found();
+        cluster.found(runtime.secureRandom());
         CheckpointFolder files = new CheckpointFolder(checkpoints());
-        try (WriteAheadLog wal = WriteAheadLog.open(wal(), requireNonNull(cluster.cluster()), PeerTable.number(node))) {
+        try (WriteAheadLog wal =
+                WriteAheadLog.open(runtime, wal(), requireNonNull(cluster.cluster()), PeerTable.number(node))) {
             List<MemberId> voters = List.of(new MemberIdFile(departures(), wal.self(), true).in(0));
             Snapshot first = new Snapshot(1, 1, new Members(voters, List.of())); // index 0 would mean "empty"
             Output start = new Output(

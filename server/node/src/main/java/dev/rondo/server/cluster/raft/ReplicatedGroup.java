@@ -7,13 +7,14 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.ReplicaPlanner;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.group.GroupMember;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.proto.RaftProtos.ReplicaStatus;
@@ -25,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -55,14 +55,14 @@ final class ReplicatedGroup implements Group {
         }
     }
 
+    private final NodeRuntime runtime;
     private final Member self;
     private final PeerTable peers;
     private final ServedGroups served;
     private final Map<NodeId, Member> met;
     private final Runnable passOn;
     private final BooleanSupplier isRepairing;
-    private final PrimarySwitch primarySwitch =
-            new PrimarySwitch(() -> awaitHealthyReplica(MAX_REPAIR_NS), this::transfer);
+    private final PrimarySwitch primarySwitch;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<NodeId, ReplicaStatus> replicas = new ConcurrentHashMap<>();
     private final OffsetHistory offsets = new OffsetHistory();
@@ -81,12 +81,15 @@ final class ReplicatedGroup implements Group {
      * @param isRepairing whether a replica is fetching keys from this node
      */
     ReplicatedGroup(
+            NodeRuntime runtime,
             Member self,
             PeerTable peers,
             ServedGroups served,
             Map<NodeId, Member> met,
             Runnable passOn,
             BooleanSupplier isRepairing) {
+        this.runtime = runtime;
+        this.primarySwitch = new PrimarySwitch(runtime, () -> awaitHealthyReplica(MAX_REPAIR_NS), this::transfer);
         this.isRepairing = isRepairing;
         this.self = self;
         this.peers = peers;
@@ -134,7 +137,7 @@ final class ReplicatedGroup implements Group {
                 ReplicaStatus own = replicas.getOrDefault(id, ReplicaStatus.getDefaultInstance());
                 boolean isVoter = known.voters().contains(node);
                 boolean isInSync = known.inSync().contains(node) && loaded.contains(node);
-                long lagSeconds = offsets.lagSeconds(own.getOffset(), System.nanoTime());
+                long lagSeconds = offsets.lagSeconds(own.getOffset(), runtime.nanoTime());
                 members.add(new GroupMember(
                         member, own.getSentinelPort(), isVoter, isUp, isInSync, own.getOffset(), lagSeconds));
             }
@@ -176,7 +179,7 @@ final class ReplicatedGroup implements Group {
     /** This node's part of its next heartbeat. */
     ReplicaStatus report(long offset) {
         if (isPrimary()) {
-            offsets.sample(offset, System.nanoTime());
+            offsets.sample(offset, runtime.nanoTime());
         } else {
             offsets.clear();
         }
@@ -228,9 +231,9 @@ final class ReplicatedGroup implements Group {
     private void watchSize(int voters) {
         String warning = ReplicaPlanner.sizeWarning(voters);
         if (voters != status.voters().size()) {
-            resizedAtNs = System.nanoTime();
+            resizedAtNs = runtime.nanoTime();
             hasWarned = false;
-        } else if (warning != null && !hasWarned && System.nanoTime() - resizedAtNs > SETTLED_NS) {
+        } else if (warning != null && !hasWarned && runtime.nanoTime() - resizedAtNs > SETTLED_NS) {
             hasWarned = true;
             log.warn(warning);
         }
@@ -274,15 +277,15 @@ final class ReplicatedGroup implements Group {
     /** Switches before a stop, and waits for that. The node stops after a failure too. */
     void handOver() {
         if (isPrimary() && quorum() > 1 || primarySwitch.isUnderWay()) {
-            primarySwitch.begin(true).exceptionally(failure -> self).join();
+            runtime.join(primarySwitch.begin(true).exceptionally(failure -> self));
         }
     }
 
     /** Waits while all replicas need keys that only this node has. A switch would quarantine these keys. */
     private void awaitHealthyReplica(long timeoutNs) {
-        long endNs = System.nanoTime() + timeoutNs;
-        while (isPrimary() && isRepairing.getAsBoolean() && inSyncReplicas() == 0 && System.nanoTime() - endNs < 0) {
-            LockSupport.parkNanos(RETRY_NS);
+        long endNs = runtime.nanoTime() + timeoutNs;
+        while (isPrimary() && isRepairing.getAsBoolean() && inSyncReplicas() == 0 && runtime.nanoTime() - endNs < 0) {
+            runtime.pause(RETRY_NS);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.node.StateMachine;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.checkpoint.Checkpointer;
@@ -25,7 +26,6 @@ import dev.rondo.server.replication.state.SlotStates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
@@ -36,9 +36,8 @@ public final class ShardedData implements GroupData {
 
     private final GroupParts parts;
     private final NodeId self;
-    private final RaftLogBudget budget = RaftLogBudget.ofHeap();
-    private final ExecutorService transactionThread =
-            Executors.newSingleThreadExecutor(RaftCluster.daemon("slot-transactions"));
+    private final RaftLogBudget budget;
+    private final ExecutorService transactionThread;
     private final RaftCommits commits;
     private final Transactions transactions;
     private final SlotStateMachine slots;
@@ -69,6 +68,10 @@ public final class ShardedData implements GroupData {
             EffectApplier applier,
             CommitRules rules,
             Consumer<Slot> slotLeft) {
+        NodeRuntime runtime = parts.runtime();
+        this.budget = RaftLogBudget.ofHeap(runtime);
+
+        this.transactionThread = runtime.newExecutor("slot-transactions", 1);
         this.parts = parts;
         this.self = self;
         Databases databases = parts.databases();
@@ -76,13 +79,13 @@ public final class ShardedData implements GroupData {
         EffectApplier effects = new MetadataEffects(applier);
         SlotChangeCodec changes = new SlotChangeCodec(effects, databases.types());
         this.commits =
-                new RaftCommits(served, changes, rules, this::replicas, leaders, System::nanoTime, MAX_REQUEST_BYTES);
+                new RaftCommits(served, changes, rules, this::replicas, leaders, runtime::nanoTime, MAX_REQUEST_BYTES);
         this.transactions = new Transactions(
                 new TransactionGroups(served, self, parts.peers()::leader, this::send),
                 databases,
                 commits,
                 effects,
-                System::nanoTime,
+                runtime::nanoTime,
                 parts.clock()::nowMs,
                 transactionThread);
         commits.transactions(transactions);
@@ -101,7 +104,7 @@ public final class ShardedData implements GroupData {
                 parts.clock()::nowMs,
                 new SlotEvents());
         this.checkpointer = new Checkpointer(
-                parts.checkpoints(), parts.transfers(), databases, parts.loader(), budget, served, System::nanoTime);
+                parts.checkpoints(), parts.transfers(), databases, parts.loader(), budget, served, runtime::nanoTime);
     }
 
     private int replicas(Slot slot) {

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.routing;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.dispatch.Ownership;
@@ -19,6 +20,7 @@ public final class ClusterOwnership implements Ownership {
     /** The time of a redirect is noted at most this often, because all event loops share its cache line. */
     private static final long NOTE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    private final NodeRuntime runtime;
     private final Member self;
     private final Supplier<SlotTable> table;
     private final SlotStates states;
@@ -28,9 +30,10 @@ public final class ClusterOwnership implements Ownership {
     private final BooleanSupplier isLeaving;
     private final Supplier<SlotAuthority> authority;
     private final ServingLease lease;
-    private volatile long redirectedAtNs = System.nanoTime();
+    private volatile long redirectedAtNs;
 
     public ClusterOwnership(
+            NodeRuntime runtime,
             Member self,
             Supplier<SlotTable> table,
             SlotStates states,
@@ -40,6 +43,8 @@ public final class ClusterOwnership implements Ownership {
             BooleanSupplier isLeaving,
             Supplier<SlotAuthority> authority,
             ServingLease lease) {
+        this.runtime = runtime;
+        this.redirectedAtNs = runtime.nanoTime();
         this.self = self;
         this.table = table;
         this.states = states;
@@ -98,7 +103,7 @@ public final class ClusterOwnership implements Ownership {
         if (owner == null || owner.id().equals(self.id())) {
             return Errors.SLOT_NOT_SERVED;
         }
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         if (nowNs - redirectedAtNs >= NOTE_INTERVAL_NS) {
             redirectedAtNs = nowNs;
         }

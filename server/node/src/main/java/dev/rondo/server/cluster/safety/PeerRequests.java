@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.proto.SafetyProtos.Reply;
 import dev.rondo.server.proto.SafetyProtos.Request;
@@ -8,18 +9,20 @@ import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Sends requests to nodes, this one included, and matches their replies. Thread-safe. */
 final class PeerRequests {
+
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Function<Request, CompletableFuture<Reply>> handler;
     private final Map<Long, CompletableFuture<Reply>> waiting = new ConcurrentHashMap<>();
 
     /** @param handler answers the requests to this node. It must not block */
     PeerRequests(ClusterService cluster, Function<Request, CompletableFuture<Reply>> handler) {
+        this.runtime = cluster.runtime();
         this.cluster = cluster;
         this.handler = handler;
     }
@@ -27,13 +30,14 @@ final class PeerRequests {
     /** The result fails if no reply comes in time. */
     CompletableFuture<Reply> ask(NodeId node, Request request, long timeoutMs) {
         if (node.equals(cluster.self().id())) {
-            return handler.apply(request).orTimeout(timeoutMs, TimeUnit.MILLISECONDS);
+            return runtime.orTimeout(handler.apply(request), TimeUnit.MILLISECONDS.toNanos(timeoutMs));
         }
-        long id = ThreadLocalRandom.current().nextLong(); // a reply may be meant for an earlier incarnation
+        long id = runtime.random().nextLong(); // a reply may be meant for an earlier incarnation
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         waiting.put(id, reply);
         send(node, SafetyMessage.newBuilder().setId(id).setRequest(request));
-        return reply.orTimeout(timeoutMs, TimeUnit.MILLISECONDS).whenComplete((result, failure) -> waiting.remove(id));
+        return runtime.orTimeout(reply, TimeUnit.MILLISECONDS.toNanos(timeoutMs))
+                .whenComplete((result, failure) -> waiting.remove(id));
     }
 
     void received(NodeId from, SafetyMessage message) {

@@ -5,6 +5,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.safety.Survey.Redundancy;
@@ -20,7 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntSupplier;
@@ -44,12 +45,13 @@ public final class SafetyCheck {
 
     record Result(Survey survey, Safety safety) {}
 
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final IntSupplier replicas;
     private final @Nullable ToIntFunction<Set<NodeId>> raftForecast;
     private final LocalNode local;
     private final PeerRequests peers;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(1, SafetyCheck::newThread);
+    private final ScheduledExecutorService thread;
     private final Forecasts forecasts = new Forecasts(); // confined to the thread
     private final StopPermission permission;
     private final AtomicReference<@Nullable CompletableFuture<Result>> nextSurvey = new AtomicReference<>();
@@ -65,21 +67,15 @@ public final class SafetyCheck {
             IntSupplier replicas,
             @Nullable ToIntFunction<Set<NodeId>> raftForecast,
             LocalNode local) {
+        this.runtime = cluster.runtime();
         this.cluster = cluster;
         this.replicas = replicas;
         this.raftForecast = raftForecast;
         this.local = local;
-        thread.setKeepAliveTime(1, TimeUnit.SECONDS); // so the thread ends by itself
-        thread.allowCoreThreadTimeOut(true);
-        this.permission = new StopPermission(cluster::self, local, this::survey, thread);
+        this.thread = runtime.newScheduler("safety-check"); // its thread ends by itself
+        this.permission = new StopPermission(runtime, cluster::self, local, this::survey, thread);
         this.peers = new PeerRequests(cluster, this::answer);
         cluster.directMessages().whenToldBySafetyCheck(peers::received);
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "safety-check");
-        thread.setDaemon(true);
-        return thread;
     }
 
     public Member self() {
@@ -114,7 +110,7 @@ public final class SafetyCheck {
             return scheduled;
         }
         thread.schedule(() -> runSurvey(fresh), SURVEY_DELAY_MS, TimeUnit.MILLISECONDS);
-        return fresh.orTimeout(SURVEY_TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        return runtime.orTimeout(fresh, TimeUnit.MILLISECONDS.toNanos(SURVEY_TIMEOUT_MS));
     }
 
     private void runSurvey(CompletableFuture<Result> result) {
@@ -136,7 +132,7 @@ public final class SafetyCheck {
         Map<NodeId, NodeReport> reports = new HashMap<>();
         replies.forEach((node, reply) -> {
             try {
-                reports.put(node, NodeReport.fromProto(reply.join().getStatus()));
+                reports.put(node, NodeReport.fromProto(runtime.join(reply).getStatus()));
             } catch (CompletionException | IOException e) {
                 log.debug("Node {} has not reported", node, e);
             }

@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.proto.SafetyProtos.Request;
 import dev.rondo.server.proto.SafetyProtos.Status.Intent;
 import java.util.Objects;
@@ -25,6 +26,7 @@ final class StopPermission {
     /** A node without slots stops at once, so its reply gets a head start. */
     private static final long REPLY_MS = 200;
 
+    private final NodeRuntime runtime;
     private final Supplier<Member> self;
     private final LocalNode local;
     private final Supplier<CompletableFuture<SafetyCheck.Result>> surveys;
@@ -32,10 +34,12 @@ final class StopPermission {
     private final AtomicBoolean asksToStop = new AtomicBoolean();
 
     StopPermission(
+            NodeRuntime runtime,
             Supplier<Member> self,
             LocalNode local,
             Supplier<CompletableFuture<SafetyCheck.Result>> surveys,
             ScheduledExecutorService thread) {
+        this.runtime = runtime;
         this.self = self;
         this.local = local;
         this.surveys = surveys;
@@ -60,7 +64,7 @@ final class StopPermission {
         }
         CompletableFuture<String> permission = request.getForced()
                 ? CompletableFuture.completedFuture("")
-                : permission(request.getKind(), System.nanoTime() + PATIENCE_NS);
+                : permission(request.getKind(), runtime.nanoTime() + PATIENCE_NS);
         return permission
                 .thenApplyAsync(refusal -> refusal.isEmpty() ? beginStop(request) : refusal, thread)
                 .whenComplete((refusal, failure) -> {
@@ -74,7 +78,7 @@ final class StopPermission {
         return surveys.get().thenCompose(result -> {
             Safety.NodeVerdict verdict = result.safety().of(self.get());
             String refusal = kind == Request.Kind.LEAVE ? verdict.leaveRefusal() : verdict.stopRefusal();
-            boolean isFinal = refusal == null || mustYield(result.survey()) || System.nanoTime() - deadlineNs > 0;
+            boolean isFinal = refusal == null || mustYield(result.survey()) || runtime.nanoTime() - deadlineNs > 0;
             return isFinal
                     ? CompletableFuture.completedFuture(Objects.requireNonNullElse(refusal, ""))
                     : permission(kind, deadlineNs);

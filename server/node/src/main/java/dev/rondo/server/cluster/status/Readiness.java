@@ -1,23 +1,27 @@
 package dev.rondo.server.cluster.status;
 
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.keyspace.Keyspace;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether a node without Raft serves, and whether its slots are at rest. Thread-safe. */
 public final class Readiness {
+
+    private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Keyspace keyspace;
 
     public Readiness(ClusterService cluster, Keyspace keyspace) {
+        this.runtime = cluster.runtime();
         this.cluster = cluster;
         this.keyspace = keyspace;
     }
 
     /** Why the node does not serve, as a sentence; null if it does. */
     public @Nullable String outage() {
-        if (cluster.ownership().lease().isOver(System.nanoTime(), System.currentTimeMillis())) {
+        if (cluster.ownership().lease().isOver(runtime.nanoTime(), runtime.wallMs())) {
             return "The node asks the others whether they have replaced it.";
         }
         if (cluster.ownership().isReplaced()) {

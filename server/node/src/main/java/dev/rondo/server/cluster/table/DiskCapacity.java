@@ -1,5 +1,7 @@
 package dev.rondo.server.cluster.table;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.keyspace.MemoryUse;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,8 +19,13 @@ import org.slf4j.LoggerFactory;
 public final class DiskCapacity {
     private static final Logger log = LoggerFactory.getLogger(DiskCapacity.class);
 
+    private final NodeRuntime runtime;
     private volatile long bytes = Long.MAX_VALUE;
-    private @Nullable Thread measuring;
+    private @Nullable Worker measuring;
+
+    public DiskCapacity(NodeRuntime runtime) {
+        this.runtime = runtime;
+    }
 
     /** The result of the last measurement. */
     public long bytes() {
@@ -34,9 +41,7 @@ public final class DiskCapacity {
         if (folder == null) {
             bytes = Long.MAX_VALUE;
         } else if (measuring == null || !measuring.isAlive()) {
-            measuring = new Thread(() -> measureNow(folder, memory), "disk-capacity");
-            measuring.setDaemon(true);
-            measuring.start();
+            measuring = runtime.spawn("disk-capacity", () -> measureNow(folder, memory));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.table;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.routing.ClientRouting;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
@@ -28,6 +29,7 @@ public final class PlannerAuthority implements SlotAuthority {
     private static final int NONE = -1;
     private static final long NO_EPOCH = -1;
 
+    private final NodeRuntime runtime;
     private final NodeId self;
     private final Replication replication;
     private final SlotTableApplier roles;
@@ -46,6 +48,7 @@ public final class PlannerAuthority implements SlotAuthority {
 
     /** @param publish sets the table that {@code table} returns */
     public PlannerAuthority(
+            NodeRuntime runtime,
             NodeId self,
             Replication replication,
             SlotTableApplier roles,
@@ -53,6 +56,7 @@ public final class PlannerAuthority implements SlotAuthority {
             ClientRouting clientRouting,
             Supplier<SlotTable> table,
             Consumer<SlotTable> publish) {
+        this.runtime = runtime;
         this.self = self;
         this.replication = replication;
         this.roles = roles;
@@ -66,7 +70,7 @@ public final class PlannerAuthority implements SlotAuthority {
     public void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing) {
         publish.accept(next); // first, because applying the table can wait for a slot, or fail
         clientRouting.tableChanged(previous, next);
-        if (awayMembers.tableChanged(previous, next, System.currentTimeMillis())) {
+        if (awayMembers.tableChanged(previous, next, runtime.wallMs())) {
             replication.announceAway(); // before any node serves the slots of that member
         }
         log.debug("Slot table {} of {} members", next.epoch(), next.members().size());

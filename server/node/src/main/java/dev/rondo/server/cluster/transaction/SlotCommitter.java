@@ -1,11 +1,11 @@
 package dev.rondo.server.cluster.transaction;
 
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.DatabaseEffects;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import java.util.ArrayList;

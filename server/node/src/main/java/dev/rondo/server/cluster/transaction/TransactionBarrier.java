@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.transaction;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.commit.CommitLedger;
@@ -27,6 +28,7 @@ final class TransactionBarrier implements CommonCut {
 
     private static final int MAX_HELD = 10_000;
 
+    private final NodeRuntime runtime;
     private final Groups groups;
     private final TransactionCoordinator coordinator;
     private final TransactionParticipant participant;
@@ -40,12 +42,14 @@ final class TransactionBarrier implements CommonCut {
     private int holders;
 
     TransactionBarrier(
+            NodeRuntime runtime,
             Groups groups,
             CommitMode commits,
             TransactionCoordinator coordinator,
             TransactionParticipant participant,
             LongSupplier nanoTime,
             Executor thread) {
+        this.runtime = runtime;
         this.groups = groups;
         this.ledger = requireNonNull(commits.newLedger(() -> {}));
         this.coordinator = coordinator;
@@ -128,14 +132,13 @@ final class TransactionBarrier implements CommonCut {
         return ledger.take();
     }
 
-    private static void await(BooleanSupplier condition, String failure)
-            throws UnavailableException, InterruptedException {
-        long startNs = System.nanoTime();
+    private void await(BooleanSupplier condition, String failure) throws UnavailableException, InterruptedException {
+        long startNs = runtime.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - startNs > MAX_HOLD_NS) {
+            if (runtime.nanoTime() - startNs > MAX_HOLD_NS) {
                 throw new UnavailableException(failure);
             }
-            Thread.sleep(1);
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 }

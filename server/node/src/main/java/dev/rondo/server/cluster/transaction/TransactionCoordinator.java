@@ -4,6 +4,7 @@ import static dev.rondo.server.commit.CommitMode.MAY_OR_MAY_NOT;
 import static dev.rondo.server.commit.CommitMode.NOTHING_CHANGED;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.SlotTransactions.Work;
@@ -58,6 +59,7 @@ final class TransactionCoordinator {
     private static final String FAULT_WHILE_DECIDING =
             "ERR Internal error in a request over several slots" + MAY_OR_MAY_NOT + "take effect";
 
+    private final NodeRuntime runtime;
     private final Groups groups;
     private final Keyspace keyspace;
     private final SlotCommitter slots;
@@ -75,6 +77,7 @@ final class TransactionCoordinator {
             DecisionPublisher publisher,
             LongSupplier nanoTime,
             Executor thread) {
+        this.runtime = keyspace.runtime();
         this.groups = groups;
         this.keyspace = keyspace;
         this.slots = slots;
@@ -243,7 +246,7 @@ final class TransactionCoordinator {
 
     private void run(Attempt attempt) {
         attempt.phase = Attempt.Phase.RUNNING;
-        WorkingSet copies = new WorkingSet(attempt.reservations, attempt.copies, keyspace.types());
+        WorkingSet copies = new WorkingSet(runtime, attempt.reservations, attempt.copies, keyspace.types());
         attempt.copies.clear();
         attempt.work.run(
                 copies.keyspace(),

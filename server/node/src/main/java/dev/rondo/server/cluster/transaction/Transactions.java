@@ -1,10 +1,11 @@
 package dev.rondo.server.cluster.transaction;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.SlotTransactions;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -50,6 +51,7 @@ public final class Transactions implements SlotTransactions {
             LongSupplier nanoTime,
             LongSupplier wallClockMs,
             Executor executor) {
+        NodeRuntime runtime = databases.runtime();
         Keyspace keyspace = databases.get(0);
         this.groups = groups;
         this.executor = executor;
@@ -57,7 +59,8 @@ public final class Transactions implements SlotTransactions {
         this.participant = new TransactionParticipant(groups, databases, slots, nanoTime, this::later);
         this.publisher = new DecisionPublisher(groups, keyspace, slots, nanoTime);
         this.coordinator = new TransactionCoordinator(groups, keyspace, slots, publisher, nanoTime, this::later);
-        this.barrier = new TransactionBarrier(groups, commits, coordinator, participant, nanoTime, this::later);
+        this.barrier =
+                new TransactionBarrier(runtime, groups, commits, coordinator, participant, nanoTime, this::later);
     }
 
     /** Keeps transactions whole in backups. Its methods block. */

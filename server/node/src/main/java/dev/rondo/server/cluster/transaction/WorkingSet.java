@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.transaction;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Entry;
@@ -49,10 +50,12 @@ final class WorkingSet {
     private final Map<Key, Long> versions = new HashMap<>();
     private final List<Changed> changed = new ArrayList<>(); // in the order of the reservations
 
-    WorkingSet(List<Reservation> reservations, List<KeySnapshot> copies, DataTypes types) {
+    WorkingSet(NodeRuntime runtime, List<Reservation> reservations, List<KeySnapshot> copies, DataTypes types) {
         this.reservations = reservations;
         this.keyspace = Keyspace.ofSlots(
-                types, reservations.stream().mapToInt(Reservation::slot).toArray());
+                runtime,
+                types,
+                reservations.stream().mapToInt(Reservation::slot).toArray());
         for (KeySnapshot copy : copies) {
             versions.put(new Key(copy.key()), copy.version());
             if (copy.exists()) {

@@ -2,6 +2,7 @@ package dev.rondo.server.command.admin;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Denial;
 import dev.rondo.server.acl.RuleException;
@@ -21,12 +22,12 @@ import dev.rondo.server.dispatch.AccessControl;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** ACL and its subcommands, except LOG ({@link AclLog}), LOAD and SAVE ({@link AclFileCommands}). */
@@ -36,9 +37,11 @@ public final class AclCommands {
     private static final int MAX_PASSWORD_BITS = 4096;
 
     private final NodeParts parts;
-    private final SecureRandom random = new SecureRandom();
+    private final RandomGenerator random;
 
     public AclCommands(NodeParts parts) {
+        NodeRuntime runtime = parts.runtime();
+        this.random = runtime.secureRandom();
         this.parts = parts;
     }
 

@@ -15,7 +15,6 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,7 @@ final class AclFileCommands {
                     + " specify users via the ACL SETUSER command and then issue a CONFIG REWRITE (assuming you have a"
                     + " Redis configuration file set) in order to store users in the Redis configuration.");
         }
-        return new AclFile(Path.of(parts.config().get(Config.DIR)), name);
+        return new AclFile(parts.config().dir(), name);
     }
 
     /** Runs {@code work} and answers the client with its error message, or with OK if that is null. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.command.admin;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.Call;
@@ -25,17 +26,15 @@ final class DiskWork {
             return;
         }
         Connection connection = client.connection();
+        NodeRuntime runtime = connection.runtime();
         byte[][] request = call.arguments();
-        Thread worker =
-                new Thread(() -> connection.resume(confirmed(client, Faults.replyOf(request, work))), threadName);
-        worker.setDaemon(true);
-        worker.start();
+        runtime.spawn(threadName, () -> connection.resume(confirmed(runtime, client, Faults.replyOf(request, work))));
         connection.suspend();
     }
 
     /** Waits for the other nodes if the work has changed the cluster's state. */
-    private static Consumer<ReplyWriter> confirmed(Client client, Consumer<ReplyWriter> answer) {
-        String error = client.takeConfirmation().join();
+    private static Consumer<ReplyWriter> confirmed(NodeRuntime runtime, Client client, Consumer<ReplyWriter> answer) {
+        String error = runtime.join(client.takeConfirmation());
         return error.isEmpty()
                 ? answer
                 : reply -> {

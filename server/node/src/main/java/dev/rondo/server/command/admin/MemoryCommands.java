@@ -3,6 +3,7 @@ package dev.rondo.server.command.admin;
 import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.command.CommandSpec.subcommand;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -20,7 +21,6 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.MemoryUse;
-import dev.rondo.server.metrics.ProcessFacts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.slab.Slabs;
@@ -40,9 +40,11 @@ public final class MemoryCommands {
     /** Gaps are worth a word if they exceed both this and a tenth of the memory in use. */
     private static final long NOTABLE_GAP_BYTES = 16 << 20;
 
+    private final NodeRuntime runtime;
     private final NodeParts parts;
 
     public MemoryCommands(NodeParts parts) {
+        this.runtime = parts.runtime();
         this.parts = parts;
     }
 
@@ -198,7 +200,7 @@ public final class MemoryCommands {
     private void stats(Call call) {
         MemoryStats stats = MemoryStats.of(parts.node().get());
         AllocatorStats allocator = AllocatorStats.of(stats, call.databases().memory());
-        long processBytes = ProcessFacts.residentBytes();
+        long processBytes = runtime.process().residentBytes();
         long used = stats.used();
         long keys = keys();
         long peak = Math.max(used, call.databases().memory().peakBytes());

@@ -1,12 +1,11 @@
 package dev.rondo.server.command.migrate;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.tls.ClientTls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +24,7 @@ final class IdleTargets {
 
     private record Idle(Route route, RespClient connection, long endNs) {}
 
+    private final NodeRuntime runtime;
     private final int maxConnections;
     private final long maxIdleNs;
     private final IntConsumer counter;
@@ -32,7 +32,8 @@ final class IdleTargets {
     private boolean isTimerSet;
 
     /** @param counter is told by how much the number of connections changes */
-    IdleTargets(int maxConnections, Duration maxIdle, IntConsumer counter) {
+    IdleTargets(NodeRuntime runtime, int maxConnections, Duration maxIdle, IntConsumer counter) {
+        this.runtime = runtime;
         this.counter = counter;
         this.maxConnections = maxConnections;
         this.maxIdleNs = maxIdle.toNanos();
@@ -56,7 +57,7 @@ final class IdleTargets {
     /** Takes over a connection on which no reply is due. */
     void keep(Route route, RespClient connection) {
         synchronized (this) {
-            idle.add(new Idle(route, connection, System.nanoTime() + maxIdleNs));
+            idle.add(new Idle(route, connection, runtime.nanoTime() + maxIdleNs));
             counter.accept(1);
             setTimer();
         }
@@ -65,8 +66,8 @@ final class IdleTargets {
 
     private synchronized void setTimer() {
         if (!isTimerSet && !idle.isEmpty()) {
-            long leftNs = idle.get(0).endNs - System.nanoTime();
-            CompletableFuture.delayedExecutor(leftNs, TimeUnit.NANOSECONDS).execute(this::timerEnded);
+            long leftNs = idle.get(0).endNs - runtime.nanoTime();
+            runtime.after(leftNs, () -> runtime.spawn("migrate-idle", this::timerEnded)); // a close may wait
             isTimerSet = true;
         }
     }
@@ -87,7 +88,7 @@ final class IdleTargets {
 
     /** Removes and returns the oldest connection if it is too old, or if there are too many; otherwise null. */
     private synchronized @Nullable RespClient takeSurplus() {
-        boolean isTooOld = !idle.isEmpty() && System.nanoTime() - idle.get(0).endNs >= 0;
+        boolean isTooOld = !idle.isEmpty() && runtime.nanoTime() - idle.get(0).endNs >= 0;
         return isTooOld || idle.size() > maxConnections ? remove(0) : null;
     }
 }

@@ -2,6 +2,8 @@ package dev.rondo.server.command.migrate;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.TaskQueue;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -19,10 +21,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 
 /**
  * MIGRATE: moves keys to another server. The command runs twice:
@@ -42,28 +40,17 @@ public final class MigrateCommand {
 
     private final NodeParts parts;
     private final IdleTargets idleTargets;
-    private final ThreadPoolExecutor senders = new ThreadPoolExecutor(
-            MAX_AT_ONCE,
-            MAX_AT_ONCE,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_WAITING),
-            MigrateCommand::newSender);
+    private final TaskQueue senders;
 
     public MigrateCommand(NodeParts parts) {
+        NodeRuntime runtime = parts.runtime();
         this.parts = parts;
-        this.idleTargets = new IdleTargets(MAX_AT_ONCE, Duration.ofSeconds(IDLE_SECONDS), this::countIdle);
-        senders.allowCoreThreadTimeOut(true);
+        this.idleTargets = new IdleTargets(runtime, MAX_AT_ONCE, Duration.ofSeconds(IDLE_SECONDS), this::countIdle);
+        this.senders = new TaskQueue(runtime.newExecutor("migrate", MAX_AT_ONCE), MAX_WAITING);
     }
 
     private void countIdle(int more) {
         parts.node().get().network().idleMigrateConnections.add(more);
-    }
-
-    private static Thread newSender(Runnable task) {
-        Thread thread = new Thread(task, "migrate");
-        thread.setDaemon(true);
-        return thread;
     }
 
     public List<CommandSpec> commands() {
@@ -107,22 +94,20 @@ public final class MigrateCommand {
                 call.isCluster(),
                 parts.node().get().clock());
         Connection connection = client.connection();
-        try {
-            byte[][] request = call.arguments();
-            Runnable sending = () -> {
-                migration.run(parts.outgoingTls().get(), idleTargets);
-                connection.retry(request);
-            };
-            senders.execute(sending);
-            client.unfinished(migration);
-            call.deferReply(); // the statistics count only the second run
-            connection.suspend(() -> {
-                senders.remove(sending);
-                migration.abandon();
-            });
-        } catch (RejectedExecutionException e) {
+        byte[][] request = call.arguments();
+        Runnable sending = () -> {
+            migration.run(parts.sockets(), parts.outgoingTls().get(), idleTargets);
+            connection.retry(request);
+        };
+        if (!senders.offer(sending)) {
             throw new CommandException("ERR Too many clients migrate keys at this moment");
         }
+        client.unfinished(migration);
+        call.deferReply(); // the statistics count only the second run
+        connection.suspend(() -> {
+            senders.remove(sending);
+            migration.abandon();
+        });
     }
 
     private static List<Migration.Item> items(Call call, byte[][] keys) {

@@ -3,6 +3,7 @@ package dev.rondo.server.command.migrate;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -95,14 +96,18 @@ final class Migration {
     }
 
     /** Sends the keys, with TLS unless {@code tls} is null. Throws nothing: errors are in {@link #error}. */
-    void run(@Nullable ClientTls tls, IdleTargets idle) {
+    void run(Sockets sockets, @Nullable ClientTls tls, IdleTargets idle) {
         boolean hasLogin = options.password() != null;
         IdleTargets.Route route =
                 new IdleTargets.Route(options.host(), options.port(), options.timeoutMs(), hasLogin, tls);
         try {
             RespClient kept = idle.take(route);
             if (kept == null || !sendOver(kept, true, route, idle)) {
-                sendOver(RespClient.connect(route.host(), route.port(), route.timeoutMs(), tls), false, route, idle);
+                sendOver(
+                        RespClient.connect(sockets, route.host(), route.port(), route.timeoutMs(), tls),
+                        false,
+                        route,
+                        idle);
             }
         } catch (ConnectException e) { // Redis notices that nobody listens only when it writes
             failed("writing to target instance", e);

@@ -4,7 +4,6 @@ import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * The stats of INFO about expiring keys in a database.
@@ -21,7 +20,7 @@ record KeyspaceStats(long expires, long meanTtlMs) {
         long expires = database.primaryExpiring();
         long ttlSumMs = 0;
         int sampled = 0;
-        int index = ThreadLocalRandom.current().nextInt(KeySlot.SLOTS);
+        int index = database.keyspace().runtime().random().nextInt(KeySlot.SLOTS);
         for (int draws = 0; draws < Math.min(expires, MAX_DRAWS) && sampled < SAMPLES; draws++) {
             index = database.nextExpiring(index + 1);
             if (index == KeySlot.SLOTS) {
@@ -42,7 +41,7 @@ record KeyspaceStats(long expires, long meanTtlMs) {
             return -1;
         }
         try {
-            Entry entry = database.sample(slot, ThreadLocalRandom.current());
+            Entry entry = database.sample(slot, database.keyspace().runtime().random());
             return entry != null && entry.hasExpiry() ? Math.max(0, entry.expireAtMs() - nowMs) : -1;
         } finally {
             slot.unlock();

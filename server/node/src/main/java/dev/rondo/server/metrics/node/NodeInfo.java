@@ -1,5 +1,7 @@
 package dev.rondo.server.metrics.node;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ProcessFacts;
 import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.Denial;
 import dev.rondo.server.client.Clients;
@@ -20,12 +22,11 @@ import dev.rondo.server.keyspace.TrackingTable;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.InfoText;
-import dev.rondo.server.metrics.ProcessFacts;
 import dev.rondo.server.metrics.Rate;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.metrics.Watchdog;
-import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.NetworkStats;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.Systemd;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.aof.Aof;
@@ -36,7 +37,6 @@ import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.slab.Compactor;
 import dev.rondo.server.slab.Slabs;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -54,14 +54,16 @@ import java.util.stream.Collectors;
 public final class NodeInfo {
     private static final double BYTES_PER_KILOBYTE = 1024;
 
+    private final NodeRuntime runtime;
     private final Supplier<Node> node;
+    private final String multiplexer;
     private final Config config;
     private final NetworkStats network;
-    private final String runId = randomHex();
+    private final String runId;
     private final Broker broker;
     private final Watchdog watchdog;
     private final IntSupplier port;
-    private final long startedAtNs = System.nanoTime();
+    private final long startedAtNs;
     private static final long MS_PER_S = 1000;
 
     private final LongAdder expiryNs = new LongAdder();
@@ -79,22 +81,27 @@ public final class NodeInfo {
      * @param port the port that clients connect to
      */
     public NodeInfo(
+            Sockets sockets,
             Supplier<Node> node,
             Config config,
             NetworkStats network,
             Broker broker,
             Watchdog watchdog,
             IntSupplier port) {
+        this.runtime = sockets.runtime();
+        this.runId = randomHex(runtime);
+        this.startedAtNs = runtime.nanoTime();
         this.node = node;
+        this.multiplexer = sockets.multiplexer();
         this.config = config;
         this.network = network;
         this.broker = broker;
         this.watchdog = watchdog;
         this.port = port;
-        this.commands = Rate.perSecond(() -> commandStats().sum(shard -> shard.processed));
-        this.bytesIn = Rate.perSecond(network.bytesReceived::sum);
-        this.bytesOut = Rate.perSecond(network.bytesSent::sum);
-        this.loopRounds = Rate.perSecond(network::loopRounds);
+        this.commands = Rate.perSecond(runtime, () -> commandStats().sum(shard -> shard.processed));
+        this.bytesIn = Rate.perSecond(runtime, network.bytesReceived::sum);
+        this.bytesOut = Rate.perSecond(runtime, network.bytesSent::sum);
+        this.loopRounds = Rate.perSecond(runtime, network::loopRounds);
         this.roundNs = Rate.per(network::loopRounds, network::loopBusyNs);
     }
 
@@ -108,9 +115,9 @@ public final class NodeInfo {
     }
 
     /** 40 hexadecimal digits, new at each start. */
-    private static String randomHex() {
+    private static String randomHex(NodeRuntime runtime) {
         byte[] bytes = new byte[20];
-        new SecureRandom().nextBytes(bytes);
+        runtime.secureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
@@ -122,7 +129,7 @@ public final class NodeInfo {
                 .add(InfoSection.of("Persistence", this::persistence))
                 .add(InfoSection.of("Stats", this::stats))
                 .add(InfoSection.of("Replication", replication))
-                .add(InfoSection.of("CPU", NodeInfo::cpu))
+                .add(InfoSection.of("CPU", this::cpu))
                 .add(InfoSection.of("Modules", this::modules))
                 .addOnRequest(InfoSection.of("Commandstats", this::commandStats))
                 .add(InfoSection.of("Errorstats", this::errorStats))
@@ -161,7 +168,7 @@ public final class NodeInfo {
     }
 
     private void server(InfoText text) {
-        long uptimeSeconds = (System.nanoTime() - startedAtNs) / 1_000_000_000L;
+        long uptimeSeconds = (runtime.nanoTime() - startedAtNs) / 1_000_000_000L;
         Path file = config.file();
 
         text.field("redis_version", Version.REDIS)
@@ -173,10 +180,10 @@ public final class NodeInfo {
                                 + System.getProperty("os.arch"))
                 .field("arch_bits", 64)
                 .field("monotonic_clock", "System.nanoTime")
-                .field("multiplexing_api", Listener.multiplexer())
+                .field("multiplexing_api", multiplexer)
                 .field("java_version", System.getProperty("java.version"))
                 .field("java_vm", System.getProperty("java.vm.name"))
-                .field("process_id", ProcessHandle.current().pid())
+                .field("process_id", runtime.process().pid())
                 .field("process_supervised", Systemd.of(config.get(Config.SUPERVISED)) == null ? "no" : "systemd")
                 .field("run_id", runId)
                 .field("tcp_port", port.getAsInt())
@@ -186,7 +193,7 @@ public final class NodeInfo {
                 .field("hz", config.get(Config.HZ))
                 .field("configured_hz", config.get(Config.HZ))
                 .field("lru_clock", node.get().clock().nowMs() / 1000 & 0xffffff)
-                .field("executable", ProcessFacts.executable())
+                .field("executable", runtime.process().executable())
                 .field("config_file", file == null ? "" : file.toString())
                 .field("io_threads_active", 0)
                 .field("availability_zone", config.get(Config.ZONE));
@@ -195,8 +202,7 @@ public final class NodeInfo {
             text.field("listener" + i, listeners.get(i));
         }
         text.field(
-                "working_directory",
-                Path.of(config.get(Config.DIR)).toAbsolutePath().normalize().toString());
+                "working_directory", config.dir().toAbsolutePath().normalize().toString());
     }
 
     private List<String> listeners() {
@@ -237,19 +243,14 @@ public final class NodeInfo {
                 .field("paused_requests", node.get().pauseGate().waiting());
     }
 
-    private static long heapBytes() {
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
-    }
-
     private void memory(InfoText text) {
         MemoryStats stats = MemoryStats.of(node.get());
         MemoryUse memory = node.get().databases().memory();
         EvictionRules rules = memory.rules();
         long used = stats.used();
         long peak = Math.max(memory.peakBytes(), used);
-        long resident = ProcessFacts.residentBytes();
-        long heap = heapBytes();
+        long resident = runtime.process().residentBytes();
+        long heap = runtime.heap().usedBytes();
         ScriptLanes scripts = node.get().scripts();
         text.bytes("used_memory", used)
                 .bytes("used_memory_rss", resident)
@@ -259,10 +260,10 @@ public final class NodeInfo {
                 .field("used_memory_startup", 0)
                 .field("used_memory_dataset", stats.dataset())
                 .field("used_memory_dataset_perc", percent(stats.dataset(), used))
-                .bytes("total_system_memory", ProcessFacts.systemMemoryBytes())
+                .bytes("total_system_memory", runtime.process().systemMemoryBytes())
                 .bytes("jvm_heap_used", heap)
                 .bytes("jvm_heap_max", Runtime.getRuntime().maxMemory())
-                .bytes("jvm_heap_committed", Runtime.getRuntime().totalMemory())
+                .bytes("jvm_heap_committed", runtime.heap().committedBytes())
                 .bytes("maxmemory", rules.maxBytes())
                 .field("maxmemory_policy", rules.policy().redisName())
                 .bytes("stored_memory", memory.storedBytes())
@@ -450,8 +451,8 @@ public final class NodeInfo {
         return runId;
     }
 
-    private static void cpu(InfoText text) {
-        ProcessFacts.CpuSeconds cpu = ProcessFacts.cpu();
+    private void cpu(InfoText text) {
+        ProcessFacts.CpuSeconds cpu = runtime.process().cpu();
         text.field("used_cpu_sys", cpu.system(), 6)
                 .field("used_cpu_user", cpu.user(), 6)
                 .field("used_cpu_sys_children", cpu.childSystem(), 6)

@@ -1,5 +1,6 @@
 package dev.rondo.server.metrics.node;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Denial;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
@@ -28,11 +29,13 @@ public final class NodeMetrics {
     private static final double NS_PER_S = 1e9;
     private static final double MS_PER_S = 1000;
 
+    private final NodeRuntime runtime;
     private final Node node;
     private final Config config;
     private final Watchdog watchdog;
 
     public NodeMetrics(Node node, Config config, Watchdog watchdog) {
+        this.runtime = node.runtime();
         this.node = node;
         this.config = config;
         this.watchdog = watchdog;
@@ -55,7 +58,7 @@ public final class NodeMetrics {
         keys(metrics);
         persistence(metrics);
         threads(metrics);
-        ProcessMetrics.addTo(metrics);
+        ProcessMetrics.addTo(runtime, metrics);
     }
 
     private void commands(Metrics metrics) {

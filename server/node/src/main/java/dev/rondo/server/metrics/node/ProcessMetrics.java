@@ -1,8 +1,9 @@
 package dev.rondo.server.metrics.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.ProcessFacts;
 import dev.rondo.server.metrics.Metrics;
-import dev.rondo.server.metrics.ProcessFacts;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
@@ -16,14 +17,17 @@ final class ProcessMetrics {
 
     private ProcessMetrics() {}
 
-    static void addTo(Metrics metrics) {
-        ProcessFacts.CpuSeconds cpu = ProcessFacts.cpu();
+    static void addTo(NodeRuntime runtime, Metrics metrics) {
+        ProcessFacts.CpuSeconds cpu = runtime.process().cpu();
         metrics.counter("process_cpu_seconds", "Processor time of the process", cpu.user() + cpu.system())
                 .gauge(
                         "process_start_time_seconds",
                         "When the process was started",
                         ManagementFactory.getRuntimeMXBean().getStartTime() / MS_PER_S)
-                .gauge("process_resident_memory_bytes", "Resident memory", ProcessFacts.residentBytes());
+                .gauge(
+                        "process_resident_memory_bytes",
+                        "Resident memory",
+                        runtime.process().residentBytes());
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             metrics.gauge("process_open_fds", "Open file descriptors", system.getOpenFileDescriptorCount())
                     .gauge("process_max_fds", "Limit of file descriptors", system.getMaxFileDescriptorCount());

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.metrics.Durations;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,6 +42,7 @@ public final class Aof implements AofJournal.Target {
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long ROOM_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final SnapshotWriter snapshots;
     private final AofFiles files;
@@ -66,12 +67,14 @@ public final class Aof implements AofJournal.Target {
      * @param backpressure called with true when the disk is too slow, so that writes must wait, and later with false.
      *     It must not block
      */
-    public Aof(Config config, Path folder, SnapshotWriter snapshots, Consumer<Boolean> backpressure) {
+    public Aof(
+            NodeRuntime runtime, Config config, Path folder, SnapshotWriter snapshots, Consumer<Boolean> backpressure) {
+        this.runtime = runtime;
         this.backpressure = backpressure;
         this.config = config;
         this.snapshots = snapshots;
         this.files = new AofFiles(config, folder);
-        this.rewrites = new AofRewrites(config, this, files, snapshots);
+        this.rewrites = new AofRewrites(runtime, config, this, files, snapshots);
     }
 
     /** Adds an action that runs when the AOF has made progress, or has failed. It must not block. */
@@ -166,9 +169,9 @@ public final class Aof implements AofJournal.Target {
      * hold a lock.
      */
     public void awaitRoom() {
-        long endNs = System.nanoTime() + MAX_WAIT_NS;
-        while (isHoldingBack && System.nanoTime() < endNs) {
-            LockSupport.parkNanos(ROOM_POLL_NS);
+        long endNs = runtime.nanoTime() + MAX_WAIT_NS;
+        while (isHoldingBack && runtime.nanoTime() < endNs) {
+            runtime.pause(ROOM_POLL_NS);
         }
     }
 
@@ -265,19 +268,13 @@ public final class Aof implements AofJournal.Target {
             if (present == null) {
                 rewrites.runInBackground();
             } else {
-                inBackground("append-only-end", this::closeIfOff);
+                runtime.spawn("append-only-end", this::closeIfOff);
             }
         }
     }
 
     private FsyncPolicy policy() {
         return FsyncPolicy.valueOf(config.get(Config.APPEND_FSYNC).toUpperCase(Locale.ROOT));
-    }
-
-    private static void inBackground(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
     }
 
     /** Called ten times a second. Starts what is due. */
@@ -314,7 +311,7 @@ public final class Aof implements AofJournal.Target {
     /** Starts a writer that follows the configuration. */
     AofWriter newWriter(AofFile file) throws IOException {
         mustSync = policy() == FsyncPolicy.ALWAYS;
-        return AofWriter.start(file, policy(), MAX_UNWRITTEN_BYTES, this::changed);
+        return AofWriter.start(runtime, file, policy(), MAX_UNWRITTEN_BYTES, this::changed);
     }
 
     /** Notes that the AOF now begins with a snapshot of this size, which has everything before the position. */

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.persistence.aof.file.AofFailure;
 import dev.rondo.server.persistence.aof.file.AofWriter;
@@ -32,6 +33,7 @@ public final class AofRewrites {
     private static final long SCRIPT_POLL_MS = 10;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final Aof aof;
     private final AofFiles files;
@@ -44,12 +46,14 @@ public final class AofRewrites {
     private volatile boolean hasCutScripts; // whether the last snapshot was begun in the middle of a script
 
     private volatile boolean isScheduled; // waits for the end of a snapshot
-    private volatile long triedAtNs = System.nanoTime() - RETRY_NS;
+    private volatile long triedAtNs;
     private volatile long tookNs = -1;
     private final AtomicInteger starts = new AtomicInteger();
     private final AtomicInteger failedInARow = new AtomicInteger();
 
-    AofRewrites(Config config, Aof aof, AofFiles files, SnapshotWriter snapshots) {
+    AofRewrites(NodeRuntime runtime, Config config, Aof aof, AofFiles files, SnapshotWriter snapshots) {
+        this.runtime = runtime;
+        this.triedAtNs = runtime.nanoTime() - RETRY_NS;
         this.config = config;
         this.aof = aof;
         this.files = files;
@@ -95,21 +99,21 @@ public final class AofRewrites {
      * @throws IOException if it fails; nothing is lost, but an AOF that was off stays off
      */
     public boolean run() throws IOException {
-        long startedNs = System.nanoTime();
+        long startedNs = runtime.nanoTime();
         triedAtNs = startedNs;
         try {
             AofWriter present = aof.writer();
             boolean done = snapshots.write(Purpose.LOG_BASE, present == null ? new Beginning() : new Rewrite(present));
             if (done) {
                 failedInARow.set(0);
-                tookNs = System.nanoTime() - startedNs;
+                tookNs = runtime.nanoTime() - startedNs;
             }
             return done;
         } catch (SnapshotCancelledException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
             failedInARow.incrementAndGet();
-            tookNs = System.nanoTime() - startedNs;
+            tookNs = runtime.nanoTime() - startedNs;
             throw e;
         }
     }
@@ -157,7 +161,7 @@ public final class AofRewrites {
     }
 
     private boolean isAgo(long ns) {
-        return System.nanoTime() - triedAtNs >= ns;
+        return runtime.nanoTime() - triedAtNs >= ns;
     }
 
     /**
@@ -274,7 +278,7 @@ public final class AofRewrites {
      */
     private void awaitScripts(AofWriter writer) throws IOException, InterruptedException {
         while (listener.isBaseHalfDone()) {
-            TimeUnit.MILLISECONDS.sleep(SCRIPT_POLL_MS);
+            runtime.sleep(TimeUnit.MILLISECONDS.toNanos(SCRIPT_POLL_MS));
         }
         if (hasCutScripts && !writer.flush(FLUSH_TIMEOUT)) {
             AofFailure failure = writer.failure();

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Keyspace;
@@ -16,7 +17,6 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +38,7 @@ final class KeyspaceSnapshot {
     private record DatabaseSnapshot(
             int number, long keys, long expiring, List<@Nullable SlotSnapshot> slots, Queue<EncodedKeys.Copy> copies) {}
 
+    private final NodeRuntime runtime;
     private final boolean hasVersions;
     private final Dialect dialect;
     private final List<DatabaseSnapshot> databases = new ArrayList<>();
@@ -45,6 +46,7 @@ final class KeyspaceSnapshot {
     private final SnapshotBudget.Account account;
 
     private KeyspaceSnapshot(boolean hasVersions, Dialect dialect, MemoryUse memory) {
+        this.runtime = memory.runtime();
         this.dialect = dialect;
         this.hasVersions = hasVersions;
         this.account = memory.snapshotBudget().open(this::drop);
@@ -149,7 +151,7 @@ final class KeyspaceSnapshot {
                     output.pass();
                     database.slots.set(i, null); // it may have large values that were removed meanwhile
                     keysWritten.addAndGet(slot.keys());
-                    LockSupport.parkNanos(TimeUnit.MICROSECONDS.toNanos((long) delayMicros * slot.keys()));
+                    runtime.pause(TimeUnit.MICROSECONDS.toNanos((long) delayMicros * slot.keys()));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
@@ -64,7 +65,7 @@ public final class ServedSnapshot implements AutoCloseable {
             if (!wanted.get(slot.index()) || !slot.isServed()) {
                 continue;
             }
-            if (source.history() != null && isBusy(slot)) {
+            if (source.history() != null && isBusy(slot, locked.runtime().nanoTime())) {
                 lacksBusySlots = true;
                 continue;
             }
@@ -77,11 +78,11 @@ public final class ServedSnapshot implements AutoCloseable {
         return chosen;
     }
 
-    private static boolean isBusy(Slot slot) {
+    private static boolean isBusy(Slot slot, long nowNs) {
         SlotReservation reservation = slot.slotReservation();
         return reservation != null
                 && slot.isServed()
-                && (reservation.mayHaveChanges() || reservation.mayLackWrites(System.nanoTime()));
+                && (reservation.mayHaveChanges() || reservation.mayLackWrites(nowNs));
     }
 
     /**
@@ -93,19 +94,20 @@ public final class ServedSnapshot implements AutoCloseable {
     public static @Nullable ServedSnapshot take(
             Databases databases, SnapshotSource source, Dialect dialect, BitSet wanted, Consumer<BitSet> moment)
             throws InterruptedException {
+        NodeRuntime runtime = databases.runtime();
         if (source.history() == null) {
             ServedSnapshot[] taken = new ServedSnapshot[1];
             source.betweenScripts(() -> taken[0] = new ServedSnapshot(databases, source, dialect, wanted, moment));
             return taken[0];
         }
-        long startNs = System.nanoTime();
+        long startNs = runtime.nanoTime();
         try {
             while (true) {
                 List<Slot> busy = wanted.stream()
                         .mapToObj(databases.get(0)::slot)
-                        .filter(ServedSnapshot::isBusy)
+                        .filter(slot -> isBusy(slot, runtime.nanoTime()))
                         .toList();
-                boolean isLast = System.nanoTime() - startNs > MAX_PAUSE_NS
+                boolean isLast = runtime.nanoTime() - startNs > MAX_PAUSE_NS
                         || busy.stream().anyMatch(ServedSnapshot::isOverdue);
                 if (busy.isEmpty()) {
                     ServedSnapshot taken = new ServedSnapshot(databases, source, dialect, wanted, moment);
@@ -118,7 +120,7 @@ public final class ServedSnapshot implements AutoCloseable {
                     return null;
                 }
                 source.pauseRequests(true);
-                Thread.sleep(1);
+                runtime.sleep(TimeUnit.MILLISECONDS.toNanos(1));
             }
         } finally {
             source.pauseRequests(false);
@@ -147,7 +149,7 @@ public final class ServedSnapshot implements AutoCloseable {
             if (taken != null) {
                 return taken;
             }
-            Thread.sleep(RETRY_MS);
+            databases.runtime().sleep(TimeUnit.MILLISECONDS.toNanos(RETRY_MS));
         }
         throw new IOException("a script or transaction keeps a slot for too long");
     }

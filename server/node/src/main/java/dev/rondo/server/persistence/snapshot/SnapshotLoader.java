@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence.snapshot;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.file.FileFormat;
@@ -20,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,8 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SnapshotLoader.class);
     private static final int BATCH_KEYS = 500;
-    private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
-    private static final int MAX_WAITING = 4 * THREADS;
+    private static final int BATCHES_PER_THREAD = 4;
 
     /** The names of fields that only the files of cluster nodes have. */
     public static final String POSITIONS = "rondo-slots";
@@ -46,6 +46,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
 
     private record Item(Database database, byte[] key, Object value, long expireAtMs, long version) {}
 
+    private final NodeRuntime runtime;
     private final Databases databases;
     private final boolean keepsExpired;
     private final long nowMs;
@@ -54,12 +55,10 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     private final List<byte[]> libraries = new ArrayList<>();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong expired = new AtomicLong();
-    private final ExecutorService adders = Executors.newFixedThreadPool(THREADS, work -> {
-        Thread thread = new Thread(work, "loader");
-        thread.setDaemon(true);
-        return thread;
-    });
-    private final Semaphore free = new Semaphore(MAX_WAITING);
+    private final int threads;
+    private final int maxWaiting;
+    private final ExecutorService adders;
+    private final Semaphore free;
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final ImportingSlots importing = new ImportingSlots();
     private @Nullable Path file; // null if no value may be quarantined
@@ -74,6 +73,11 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
      *     their expiry
      */
     public SnapshotLoader(Databases databases, boolean keepsExpired, long nowMs) {
+        this.runtime = databases.runtime();
+        this.threads = Math.max(1, runtime.processors() / 2);
+        this.maxWaiting = BATCHES_PER_THREAD * threads;
+        this.adders = runtime.newExecutor("loader", threads);
+        this.free = new Semaphore(maxWaiting);
         this.keepsExpired = keepsExpired;
         this.databases = databases;
         this.nowMs = nowMs;
@@ -182,7 +186,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     private void submit() throws RdbFormatException {
         List<Item> full = batch;
         batch = new ArrayList<>(BATCH_KEYS);
-        free.acquireUninterruptibly();
+        runtime.awaitUninterruptibly(free::tryAcquire, Waits.FOREVER);
         adders.execute(() -> {
             try {
                 addAll(full);
@@ -208,8 +212,8 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
     /** Waits until all keys are in their slots. */
     public void finish() throws RdbFormatException {
         submit();
-        free.acquireUninterruptibly(MAX_WAITING);
-        free.release(MAX_WAITING);
+        runtime.awaitUninterruptibly((timeout, unit) -> free.tryAcquire(maxWaiting, timeout, unit), Waits.FOREVER);
+        free.release(maxWaiting);
         checkFailure();
     }
 

@@ -2,6 +2,8 @@ package dev.rondo.server.persistence.snapshot;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.file.FileFormat;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -55,25 +58,42 @@ public final class SnapshotWriter {
         default void failed() {}
     }
 
-    private static final class Work {
+    private final class Work {
         final Purpose purpose;
-        final Thread thread;
-        final long startedNs = System.nanoTime();
+        final boolean isInBackground;
+        final CountDownLatch ended = new CountDownLatch(1);
+        final long startedNs = runtime.nanoTime();
         volatile @Nullable KeyspaceSnapshot snapshot;
 
-        Work(Purpose purpose, Thread thread) {
+        // Both are guarded by the writer.
+        @Nullable Thread thread; // null until the work begins
+
+        boolean isInterrupted;
+
+        Work(Purpose purpose, boolean isInBackground) {
             this.purpose = purpose;
-            this.thread = thread;
+            this.isInBackground = isInBackground;
+        }
+
+        /** Called by the thread that does the work. */
+        void begin() {
+            synchronized (SnapshotWriter.this) {
+                thread = Thread.currentThread();
+                if (isInterrupted) {
+                    thread.interrupt();
+                }
+            }
         }
     }
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final Databases databases;
     private final SnapshotSource source;
     private volatile @Nullable Work present; // changed under the monitor of this
-    private @Nullable Thread background; // of the last start; guarded by this
 
     public SnapshotWriter(Config config, Databases databases, SnapshotSource source) {
+        this.runtime = databases.runtime();
         this.config = config;
         this.databases = databases;
         this.source = source;
@@ -89,20 +109,16 @@ public final class SnapshotWriter {
         if (present != null) {
             return false;
         }
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        task.run();
-                    } finally {
-                        finish();
-                    }
-                },
-                threadName);
-        thread.setDaemon(true);
-        Work work = new Work(purpose, thread);
-        background = thread;
-        thread.start(); // if this fails, nothing is in progress
-        present = work;
+        Work work = new Work(purpose, true);
+        runtime.spawn(threadName, () -> {
+            try {
+                work.begin();
+                task.run();
+            } finally {
+                finish();
+            }
+        });
+        present = work; // only now, so that nothing is in progress if there is no thread
         return true;
     }
 
@@ -116,11 +132,12 @@ public final class SnapshotWriter {
         boolean isStarted; // by start(), which then finishes the work too
         synchronized (this) {
             Work running = present;
-            if (running != null && !running.thread.equals(Thread.currentThread())) {
+            if (running != null && !Thread.currentThread().equals(running.thread)) {
                 return false;
             }
             isStarted = running != null;
-            work = running != null ? running : new Work(purpose, Thread.currentThread());
+            work = running != null ? running : new Work(purpose, false);
+            work.thread = Thread.currentThread();
             present = work;
         }
         boolean isDone = false;
@@ -146,9 +163,10 @@ public final class SnapshotWriter {
     }
 
     private synchronized void finish() {
+        Work work = requireNonNull(present);
         present = null;
+        work.ended.countDown();
         Thread.interrupted(); // a late interrupt() must not affect what the thread does next
-        notifyAll();
     }
 
     private void writeServedSlots(Work work, Steps steps) throws IOException, InterruptedException {
@@ -221,10 +239,10 @@ public final class SnapshotWriter {
     }
 
     /** Waits while a file is being written for this purpose. */
-    synchronized void awaitEnd(Purpose purpose) throws SnapshotCancelledException {
+    void awaitEnd(Purpose purpose) throws SnapshotCancelledException {
         try {
-            while (present() == purpose) {
-                wait();
+            for (Work work = present; work != null && work.purpose == purpose; work = present) {
+                runtime.await(work.ended::await, Waits.FOREVER);
             }
         } catch (InterruptedException e) {
             throw new SnapshotCancelledException(e);
@@ -233,14 +251,18 @@ public final class SnapshotWriter {
 
     /** Gives up the file that is being written. Does not wait. */
     synchronized void interrupt() {
-        if (present != null) {
-            present.thread.interrupt();
+        Work work = present;
+        if (work != null) {
+            work.isInterrupted = true;
+            if (work.thread != null) {
+                work.thread.interrupt();
+            }
         }
     }
 
     /** Like {@link #interrupt}, but only for a snapshot that {@link #start} has begun. Returns whether there is one. */
     synchronized boolean interruptBackgroundSnapshot() {
-        boolean isRunning = present != null && present.thread == background && present() == Purpose.SNAPSHOT;
+        boolean isRunning = present != null && present.isInBackground && present() == Purpose.SNAPSHOT;
         if (isRunning) {
             interrupt();
         }
@@ -248,18 +270,10 @@ public final class SnapshotWriter {
     }
 
     /** Gives up the file that is being written, and waits until it is deleted. */
-    public synchronized void cancel() {
-        boolean interrupted = false;
-        while (present != null) {
-            present.thread.interrupt();
-            try {
-                wait(TimeUnit.SECONDS.toMillis(1));
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+    public void cancel() {
+        for (Work work = present; work != null; work = present) {
+            interrupt();
+            runtime.awaitUninterruptibly(work.ended::await, TimeUnit.SECONDS.toNanos(1));
         }
     }
 
@@ -276,7 +290,7 @@ public final class SnapshotWriter {
         Work work = present;
         return work == null || work.purpose != purpose
                 ? -1
-                : TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - work.startedNs);
+                : TimeUnit.NANOSECONDS.toSeconds(runtime.nanoTime() - work.startedNs);
     }
 
     /** The number of keys that are in the present file so far; 0 if there is none. */

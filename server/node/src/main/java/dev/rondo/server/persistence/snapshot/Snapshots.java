@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.snapshot;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SavePoints.SavePoint;
 import dev.rondo.server.file.Folders;
@@ -34,6 +35,7 @@ public final class Snapshots {
     private static final long MS_PER_S = 1000;
     private static final double BYTES_PER_MB = 1 << 20;
 
+    private final NodeRuntime runtime;
     private final Config config;
     private final Path folder;
     private final Databases databases;
@@ -43,7 +45,7 @@ public final class Snapshots {
     private volatile long savedChanges;
     private volatile int savedFlushes;
     private volatile int presentFlushes = NONE; // databases.flushes() when the present file was begun
-    private volatile long savedAtMs = System.currentTimeMillis();
+    private volatile long savedAtMs;
     private volatile long triedAtMs;
     private volatile long tookNs = -1;
     private final AtomicInteger starts = new AtomicInteger();
@@ -55,6 +57,8 @@ public final class Snapshots {
 
     /** @param folder the data folder of the node */
     public Snapshots(Config config, Path folder, Databases databases, SnapshotSource source, SnapshotWriter writer) {
+        this.runtime = databases.runtime();
+        this.savedAtMs = runtime.wallMs();
         this.config = config;
         this.folder = folder;
         this.databases = databases;
@@ -89,7 +93,7 @@ public final class Snapshots {
 
     /** Returns false if another file is being written. Otherwise calls {@code begun} first. */
     private boolean saveNow(Runnable begun) throws IOException {
-        long startedNs = System.nanoTime();
+        long startedNs = runtime.nanoTime();
         triedAtMs = source.nowMs();
         try {
             return writer.write(Purpose.SNAPSHOT, new Saving(startedNs, begun));
@@ -100,7 +104,7 @@ public final class Snapshots {
                 stopsWrites = true;
             }
             hasFailed = true;
-            tookNs = System.nanoTime() - startedNs;
+            tookNs = runtime.nanoTime() - startedNs;
             throw e;
         }
     }
@@ -119,7 +123,7 @@ public final class Snapshots {
         public Path begin() {
             begun.run();
             presentFlushes = flushes;
-            return folder.resolve("temp-" + ProcessHandle.current().pid() + ".rdb");
+            return folder.resolve("temp-" + runtime.process().pid() + ".rdb");
         }
 
         @Override
@@ -134,7 +138,7 @@ public final class Snapshots {
             hasSaved = true;
             stopsWrites = false;
             hasFailed = false;
-            tookNs = System.nanoTime() - startedNs;
+            tookNs = runtime.nanoTime() - startedNs;
             log.info(
                     "Saved {} keys to {}: {} MB in {} s",
                     result.keys(),

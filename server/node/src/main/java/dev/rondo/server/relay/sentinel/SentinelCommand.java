@@ -150,8 +150,12 @@ final class SentinelCommand {
                 .setLocal(RelayHeader.LocalSession.newBuilder().setIsAuthorized(true))
                 .build();
         byte[][] request = {Ascii.bytes("FAILOVER")};
-        RemoteCommand.send(client, transport.relayTo(Identity.of(primary), header), request)
-                .orTimeout(FAILOVER_REPLY_MS, TimeUnit.MILLISECONDS)
+        transport
+                .sockets()
+                .runtime()
+                .orTimeout(
+                        RemoteCommand.send(client, transport.relayTo(Identity.of(primary), header), request),
+                        TimeUnit.MILLISECONDS.toNanos(FAILOVER_REPLY_MS))
                 .whenComplete((bytes, failure) -> client.resume(reply -> {
                     if (bytes == null) {
                         reply.error("ERR The primary " + primary.address() + " has not answered");

@@ -87,7 +87,7 @@ public final class FullSyncSender {
         this.followed = followed;
         this.pieces =
                 new PieceSender(settings.chunkBytes(), settings.largeValueBytes(), bytesSynced, stats.largeValues);
-        this.throttle = new FullSyncThrottle(settings.nanoTime().getAsLong());
+        this.throttle = new FullSyncThrottle(settings.runtime().nanoTime());
     }
 
     /** Whether a slow full sync of a large value could fail, because too many changes would wait for it. */
@@ -102,7 +102,7 @@ public final class FullSyncSender {
         if (old != null) {
             old.drop();
         }
-        FullSync sync = new FullSync(slot, stream, request, settings.nanoTime().getAsLong());
+        FullSync sync = new FullSync(slot, stream, request, settings.runtime().nanoTime());
         queue.add(sync, awaited.contains(slot));
         count();
     }
@@ -147,7 +147,7 @@ public final class FullSyncSender {
         if (byPeer.isEmpty()) {
             return false;
         }
-        boolean isOpen = throttle.isOpen(settings.nanoTime().getAsLong()); // once, so that each peer gets a turn
+        boolean isOpen = throttle.isOpen(settings.runtime().nanoTime()); // once, so that each peer gets a turn
         boolean progress = false;
         Iterator<Map.Entry<PeerStream, FullSyncQueue>> each = byPeer.entrySet().iterator();
         while (each.hasNext()) {
@@ -171,7 +171,7 @@ public final class FullSyncSender {
      */
     private boolean sendParts(PeerStream stream, FullSyncQueue queue, boolean isCharged) {
         long roomBytes = Math.min(settings.chunkBytes(), stream.roomBelow(settings.backlogBytes()));
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         long used = 0;
         while (used < roomBytes && (used == 0 || throttle.isOpen(nowNs))) {
             FullSync sync = queue.pollDue(nowNs);
@@ -183,7 +183,7 @@ public final class FullSyncSender {
             long bytesBefore = bytesSynced.sum();
             used += sendPart(sync, queue);
             long bytes = bytesSynced.sum() - bytesBefore;
-            nowNs = settings.nanoTime().getAsLong();
+            nowNs = settings.runtime().nanoTime();
             stats.sentBytes.add(bytes);
             if (isCharged) {
                 throttle.sent(bytes, beginNs, nowNs);

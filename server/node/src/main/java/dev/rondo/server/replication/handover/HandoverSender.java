@@ -115,7 +115,7 @@ public final class HandoverSender {
         this.takeovers = takeovers;
         this.listener = listener;
         this.table = table;
-        this.checkedAtNs = settings.nanoTime().getAsLong();
+        this.checkedAtNs = settings.runtime().nanoTime();
     }
 
     /** The number of slots that are about to be handed over, or parked. */
@@ -131,7 +131,7 @@ public final class HandoverSender {
                 Ready former = ready.get(slot); // each table repeats the moves that are not finished
                 long sinceNs = former != null && former.stream == stream
                         ? former.sinceNs
-                        : settings.nanoTime().getAsLong();
+                        : settings.runtime().nanoTime();
                 ready.put(slot, new Ready(stream, stream.end(), sinceNs));
                 count(stream, former == null ? null : former.stream);
             }
@@ -170,7 +170,7 @@ public final class HandoverSender {
         if (size == 0) {
             return false;
         }
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         boolean progress = handOverReady(nowNs);
         if (nowNs - checkedAtNs >= CHECK_NS) {
             checkedAtNs = nowNs;
@@ -249,7 +249,7 @@ public final class HandoverSender {
                     || !follows(slot, stream)) {
                 return false;
             }
-            state.ask(newOwner, settings.nanoTime().getAsLong());
+            state.ask(newOwner, settings.runtime().nanoTime());
             state.follow(Phase.HANDING_OVER, newOwner.id(), streams.life(newOwner.id()));
             state.nextTerm(new Term(now.epoch(), Identity.of(newOwner)));
             inSyncReplicas.stop(slot.index(), stream);
@@ -274,7 +274,7 @@ public final class HandoverSender {
         if (!askedOver.contains(question.stream)) {
             askedOver.add(question.stream);
         }
-        question.askedAtNs = settings.nanoTime().getAsLong();
+        question.askedAtNs = settings.runtime().nanoTime();
     }
 
     /** Repeats a question if its stream has broken or its answer is overdue. */
@@ -283,7 +283,7 @@ public final class HandoverSender {
             return;
         }
         asked.entrySet().removeIf(each -> each.getKey().role() != Slot.Role.PARKED);
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         asked.forEach((slot, question) -> {
             if (question.stream.isClosed() || nowNs - question.askedAtNs > ANSWER_TIMEOUT_NS) {
                 PeerStream stream = streams.to(question.newOwner);

@@ -135,7 +135,7 @@ public final class MergeSender {
 
     /** Whether the winner has applied everything, and the wait for its answers or its memory is over. */
     private boolean isOverdue(Merge merge, PeerStream stream) {
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         if (stream.acknowledged() < merge.end) {
             merge.sentAtNs = nowNs;
         }
@@ -192,7 +192,7 @@ public final class MergeSender {
             slot.unlock();
         }
         merge.end = stream.end();
-        merge.sentAtNs = settings.nanoTime().getAsLong();
+        merge.sentAtNs = settings.runtime().nanoTime();
         return true;
     }
 }

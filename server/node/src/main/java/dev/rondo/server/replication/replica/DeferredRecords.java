@@ -53,7 +53,7 @@ public final class DeferredRecords {
             ReplicaApplier replicaApplier,
             Consumer<Set<NodeId>> whenApplied) {
         this.maxBytes = settings.backlogBytes() / 2; // above the backlog, the peer sends no full syncs
-        this.nanoTime = settings.nanoTime();
+        this.nanoTime = settings.runtime()::nanoTime;
         this.states = states;
         this.replicaApplier = replicaApplier;
         this.whenApplied = whenApplied;

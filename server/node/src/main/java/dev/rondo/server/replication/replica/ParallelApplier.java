@@ -1,13 +1,12 @@
 package dev.rondo.server.replication.replica;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.replication.protocol.SlotRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 
 /**
@@ -19,6 +18,7 @@ public final class ParallelApplier implements AutoCloseable {
     /** Minimum number of bytes for each thread. Applying fewer takes less time than waking a thread. */
     static final int MIN_SHARE_BYTES = 16 * 1024;
 
+    private final NodeRuntime runtime;
     private final int maxThreads;
     private final Consumer<SlotRecord> apply;
     private final ExecutorService threads; // each caller waits for its tasks, which bounds the queue
@@ -27,23 +27,11 @@ public final class ParallelApplier implements AutoCloseable {
      * @param maxThreads with 1, the caller applies everything itself
      * @param apply applies one record; called without any lock, on any thread
      */
-    public ParallelApplier(int maxThreads, Consumer<SlotRecord> apply) {
+    public ParallelApplier(NodeRuntime runtime, int maxThreads, Consumer<SlotRecord> apply) {
+        this.runtime = runtime;
         this.maxThreads = maxThreads;
         this.apply = apply;
-        this.threads = new ThreadPoolExecutor(
-                maxThreads,
-                maxThreads,
-                0,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                ParallelApplier::newThread,
-                (task, closedPool) -> task.run());
-    }
-
-    private static Thread newThread(Runnable task) {
-        Thread thread = new Thread(task, "apply-records");
-        thread.setDaemon(true);
-        return thread;
+        this.threads = runtime.newExecutor("apply-records", maxThreads);
     }
 
     /**
@@ -61,11 +49,19 @@ public final class ParallelApplier implements AutoCloseable {
         try {
             for (List<SlotRecord> share : divide(records, count)) {
                 if (!share.isEmpty()) {
-                    tasks.add(CompletableFuture.runAsync(() -> share.forEach(apply), threads));
+                    tasks.add(CompletableFuture.runAsync(() -> share.forEach(apply), this::execute));
                 }
             }
         } finally {
-            CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new)).join();
+            runtime.join(CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new)));
+        }
+    }
+
+    private void execute(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (RejectedExecutionException closed) {
+            task.run();
         }
     }
 

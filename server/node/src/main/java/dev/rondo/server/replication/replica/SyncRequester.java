@@ -99,7 +99,7 @@ public final class SyncRequester {
             return false;
         }
         long lastNs = Math.max(request.sentAtNs, heardAtNs.getOrDefault(primary, request.sentAtNs));
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         long quietNs = nowNs - lastNs;
         if (!request.hasReplica) { // a repetition is cheap, unless thousands of requests wait for their turn
             boolean hasHeardSince = lastNs != request.sentAtNs;
@@ -120,7 +120,7 @@ public final class SyncRequester {
         request.sequence = slot.position().sequence();
         request.version = slot.position().lastVersion();
         request.term = state.term();
-        request.sentAtNs = settings.nanoTime().getAsLong();
+        request.sentAtNs = settings.runtime().nanoTime();
         SyncRequest.Form form = state.nextForm;
         state.nextForm = null;
         if (slot.size() == 0) {
@@ -185,7 +185,7 @@ public final class SyncRequester {
 
     /** Notes that the primary has sent a part of a full sync. */
     void heard(NodeId primary) {
-        heardAtNs.put(primary, settings.nanoTime().getAsLong());
+        heardAtNs.put(primary, settings.runtime().nanoTime());
     }
 
     // ---- on the sync thread ----
@@ -308,7 +308,7 @@ public final class SyncRequester {
         record.end();
         stream.append(record);
         request.isSent = true;
-        request.sentAtNs = settings.nanoTime().getAsLong();
+        request.sentAtNs = settings.runtime().nanoTime();
     }
 
     /** Sends requests that need no digest. */

@@ -1,8 +1,8 @@
 package dev.rondo.server.replication.state;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.replication.stream.StreamSettings;
-import java.util.function.LongSupplier;
 
 /**
  * The limits and delays of replication.
@@ -27,8 +27,17 @@ public record ReplicationSettings(
         int maxParked,
         int applyThreads) {
     /** The settings of a real node. */
-    public static final ReplicationSettings DEFAULT =
-            new ReplicationSettings(StreamSettings.DEFAULT, Journal.NONE, 64 * 1024, 1 << 20, 64 * 1024, 8, 64, 1);
+    public static ReplicationSettings of(NodeRuntime runtime) {
+        return new ReplicationSettings(
+                StreamSettings.of(runtime),
+                Journal.NONE,
+                runtime.limit("sync-chunk-bytes", 64 * 1024, 128),
+                runtime.limit("sync-backlog-bytes", 1 << 20, 4096),
+                64 * 1024,
+                8,
+                64,
+                1);
+    }
 
     /** The same with another receiver of the changes, and another number of threads. */
     public ReplicationSettings with(Journal other, int threads) {
@@ -41,8 +50,7 @@ public record ReplicationSettings(
         return backlogBytes;
     }
 
-    /** The clock for timeouts. */
-    public LongSupplier nanoTime() {
-        return streams.nanoTime();
+    public NodeRuntime runtime() {
+        return streams.runtime();
     }
 }

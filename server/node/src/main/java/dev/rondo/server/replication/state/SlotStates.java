@@ -7,15 +7,22 @@ import dev.rondo.server.keyspace.SlotSet;
 import dev.rondo.server.replication.protocol.Term;
 import java.util.BitSet;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link SlotState} of every slot. Thread-safe. */
 public final class SlotStates {
 
+    private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final Keyspace keyspace;
     private final SlotSet unsettled = new SlotSet();
     private final SlotSet inHandover = new SlotSet();
+    /**
+     * The slots that {@link #releaseParked} could not lock. One timer is set while there are any. Guarded by itself.
+     */
+    private final BitSet busy = new BitSet();
 
     private final SlotState[] all; // simulations have only a few slots
     private final SlotState[] states = new SlotState[KeySlot.SLOTS];
@@ -94,8 +101,39 @@ public final class SlotStates {
         return termTexts[slot.index()];
     }
 
-    /** Sends the requests that wait for a slot's role through all gates again. They may have to wait again. */
+    /**
+     * Sends the requests that wait for a slot's role through all gates again. They may have to wait again. Never
+     * blocks: a slow command can hold a lock for seconds, and the caller may have heartbeats to send.
+     */
     public void releaseParked() {
-        forEachLocked(state -> state.slot().releaseParked());
+        forEach(state -> releaseParked(state.slot()));
+    }
+
+    private void releaseParked(Slot slot) {
+        if (slot.tryLock()) {
+            try {
+                slot.releaseParked();
+            } finally {
+                slot.unlock();
+            }
+            return;
+        }
+        synchronized (busy) {
+            if (busy.isEmpty()) {
+                keyspace.runtime().after(RETRY_NS, this::retryBusySlots);
+            }
+            busy.set(slot.index());
+        }
+    }
+
+    private void retryBusySlots() {
+        int[] due;
+        synchronized (busy) {
+            due = busy.stream().toArray();
+            busy.clear();
+        }
+        for (int slot : due) {
+            releaseParked(keyspace.slot(slot));
+        }
     }
 }

@@ -1,10 +1,11 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.Worker;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -55,7 +56,7 @@ public final class PeerStream implements AutoCloseable {
     private final StreamSettings settings;
     private final NodeId peer;
     private final AtomicLong heldBytes = new AtomicLong();
-    private @Nullable Runnable wake; // set before other threads know the stream
+    private @Nullable Worker sender; // set before other threads know the stream
 
     // Guarded by this.
     private final ArrayDeque<byte[]> full = new ArrayDeque<>();
@@ -111,7 +112,7 @@ public final class PeerStream implements AutoCloseable {
             Transport transport,
             BreakListener breakListener) {
         this.settings = settings;
-        this.acknowledgedAtNs = settings.nanoTime().getAsLong();
+        this.acknowledgedAtNs = settings.runtime().nanoTime();
         this.peer = peer;
         this.answers = new AcknowledgementPolicy(
                 settings.messageBytes() - HEADER_BYTES,
@@ -126,13 +127,13 @@ public final class PeerStream implements AutoCloseable {
 
     /** Starts the sender. */
     void start() {
-        wake = settings.loops().start("stream-to-" + peer.hex().substring(0, 8), new Sender());
+        sender = settings.runtime().start("stream-to-" + peer.hex().substring(0, 8), this::step);
     }
 
     private void wake() {
-        Runnable waker = wake;
-        if (waker != null) {
-            waker.run();
+        Worker started = sender;
+        if (started != null) {
+            started.wake();
         }
     }
 
@@ -319,7 +320,7 @@ public final class PeerStream implements AutoCloseable {
 
     /** The peer has applied all records that are older than this. It is at most twice the true delay. */
     public long lagSeconds() {
-        return isBehind ? (settings.nanoTime().getAsLong() - behindSinceNs) / 1_000_000_000L : 0;
+        return isBehind ? (settings.runtime().nanoTime() - behindSinceNs) / 1_000_000_000L : 0;
     }
 
     /** Whether the peer is too far behind to count as in sync. */
@@ -332,7 +333,7 @@ public final class PeerStream implements AutoCloseable {
         if (acknowledged >= appended) {
             isBehind = false;
         } else if (acknowledged >= mark) {
-            long nowNs = settings.nanoTime().getAsLong();
+            long nowNs = settings.runtime().nanoTime();
             behindSinceNs = isBehind ? markedAtNs : nowNs;
             isBehind = true;
             mark = appended;
@@ -356,7 +357,7 @@ public final class PeerStream implements AutoCloseable {
                     || appended - offset >= settings.messageBytes();
             acknowledged = offset;
             measureLag();
-            acknowledgedAtNs = settings.nanoTime().getAsLong();
+            acknowledgedAtNs = settings.runtime().nanoTime();
         }
         if (mayBeHeldUp && senderIdle) {
             wake();
@@ -381,27 +382,22 @@ public final class PeerStream implements AutoCloseable {
         wake();
     }
 
-    private final class Sender implements Loops.Loop {
-        @Override
-        public boolean step() {
-            try {
-                return sendNext();
-            } catch (RuntimeException | Error e) { // if this thread ended, the stream would stay open but send nothing
-                log.error("The stream to {} fails", peer.hex(), e);
-                breakOff("internal error: " + e);
-                return false;
+    /** A step of the sender. */
+    private long step() {
+        senderIdle = false;
+        isLingering = false;
+        if (closed) {
+            return Agent.END;
+        }
+        try {
+            if (!sendNext()) {
+                return idleNs();
             }
+        } catch (RuntimeException | Error e) { // a part of a message may be lost
+            log.error("The stream to {} fails", peer.hex(), e);
+            breakOff("internal error: " + e);
         }
-
-        @Override
-        public void await() {
-            awaitWork();
-        }
-
-        @Override
-        public boolean isOver() {
-            return closed;
-        }
+        return isLingering ? settings.lingerNs() : 0;
     }
 
     /** Sends one message if there is something to send and the peer has acknowledged enough. */
@@ -443,18 +439,10 @@ public final class PeerStream implements AutoCloseable {
                         sent + size - HEADER_BYTES,
                         needed,
                         backlog(),
-                        settings.nanoTime().getAsLong()));
+                        settings.runtime().nanoTime()));
         giveBack(message);
-        if (size < settings.messageBytes() && !urgent && settings.lingerNs() > 0) {
-            linger();
-        }
+        isLingering = size < settings.messageBytes() && !urgent && settings.lingerNs() > 0;
         return true;
-    }
-
-    private void linger() {
-        isLingering = true;
-        LockSupport.parkNanos(settings.lingerNs());
-        isLingering = false;
     }
 
     /** Must not hold the lock, which event loops need, and which others take while they replace the stream. */
@@ -462,7 +450,7 @@ public final class PeerStream implements AutoCloseable {
         assert !Thread.holdsLock(this);
         ReplicationMessages.streamHeader(message, id, sent, wantsAnswer);
         sent += size - HEADER_BYTES;
-        sentAtNs = settings.nanoTime().getAsLong();
+        sentAtNs = settings.runtime().nanoTime();
         if (!transport.send(message, size)) {
             breakOff("it is not reachable");
         }
@@ -474,7 +462,7 @@ public final class PeerStream implements AutoCloseable {
      * that answer was lost.
      */
     private boolean probe(long needed) {
-        long nowNs = settings.nanoTime().getAsLong();
+        long nowNs = settings.runtime().nanoTime();
         boolean isOverdue =
                 sent != acknowledged && nowNs - sentAtNs >= PROBE_NS && nowNs - acknowledgedAtNs >= PROBE_NS;
         if (!answers.asks(sent, needed, backlog(), nowNs) && !isOverdue) {
@@ -484,14 +472,13 @@ public final class PeerStream implements AutoCloseable {
         return true;
     }
 
-    private void awaitWork() {
-        senderIdle = true;
-        if (!hasWork()) {
-            long longestNs = sent == acknowledged ? IDLE_PARK_NS : UNANSWERED_PARK_NS;
-            LockSupport.parkNanos(Math.min(
-                    longestNs, answers.dueInNs(sent, settings.nanoTime().getAsLong())));
+    private long idleNs() {
+        senderIdle = true; // first, so that whoever brings work after the next line wakes the sender
+        if (hasWork()) {
+            return 0;
         }
-        senderIdle = false;
+        long longestNs = sent == acknowledged ? IDLE_PARK_NS : UNANSWERED_PARK_NS;
+        return Math.min(longestNs, answers.dueInNs(sent, settings.runtime().nanoTime()));
     }
 
     private synchronized boolean hasWork() {

@@ -8,6 +8,7 @@ import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.Sockets;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class BindAddressesTest {
     private static BindAddresses of(String bind, int port) throws StartException, ConfigException {
         return BindAddresses.of(
+                Sockets.system(),
                 new Config().set("cluster-enabled", "no").set("bind", bind).set("port", Integer.toString(port)));
     }
 
@@ -57,7 +59,7 @@ class BindAddressesTest {
                     .set("port", Integer.toString(FreePorts.takeOne()))
                     .set("metrics-port", Integer.toString(taken.getLocalPort()))
                     .set(name, value);
-            String refusal = assertThrows(StartException.class, () -> BindAddresses.of(config))
+            String refusal = assertThrows(StartException.class, () -> BindAddresses.of(Sockets.system(), config))
                     .getMessage();
             assertTrue(refusal.contains(expected), refusal);
         }
@@ -80,7 +82,7 @@ class BindAddressesTest {
                 null);
         new Thread(client).start();
         while (!client.isDone()) {
-            BindAddresses.of(config);
+            BindAddresses.of(Sockets.system(), config);
         }
         client.get();
     }

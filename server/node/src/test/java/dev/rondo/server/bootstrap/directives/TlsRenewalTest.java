@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap.directives;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class TlsRenewalTest {
             }
             return () -> {};
         });
-        TlsRenewal renewal = new TlsRenewal(config);
+        TlsRenewal renewal = new TlsRenewal(NodeRuntime.system(), config);
         Files.createFile(file);
         await().until(() -> {
             renewal.tick();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -15,10 +16,10 @@ import org.junit.jupiter.api.Test;
 class HeapMeterTest {
     private static final int MB = 1 << 20;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slot(3));
     private final MemoryUse memory = databases.memory();
-    private final HeapMeter meter = new HeapMeter(memory, 100 * MB);
+    private final HeapMeter meter = new HeapMeter(NodeRuntime.system(), memory, 100 * MB);
 
     private void hold(int megabytes) {
         slot.clear();

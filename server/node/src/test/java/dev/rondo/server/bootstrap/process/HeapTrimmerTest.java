@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap.process;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.MemoryUse;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +23,7 @@ class HeapTrimmerTest {
         }
     }
 
-    private final MemoryUse memory = new MemoryUse();
+    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
     private long trimNs;
     private long trimEndsAtNs;
     private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, 0);

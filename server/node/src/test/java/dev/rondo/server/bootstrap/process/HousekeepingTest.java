@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap.process;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -19,7 +20,7 @@ final class HousekeepingTest {
     @Test
     void aTaskGoesOnAfterFailuresButDoesNotMakeUpForAPause() throws InterruptedException {
         BlockingQueue<Long> timesNs = new LinkedBlockingQueue<>();
-        try (Housekeeping housekeeping = new Housekeeping()) {
+        try (Housekeeping housekeeping = new Housekeeping(NodeRuntime.system())) {
             housekeeping.after(0, () -> {
                 housekeeping.every(PERIOD_MS, () -> {
                     timesNs.add(System.nanoTime());
@@ -39,7 +40,7 @@ final class HousekeepingTest {
     void aTaskGoesOnAfterThereWasNoMemoryToScheduleIt() throws InterruptedException {
         AtomicInteger asked = new AtomicInteger();
         CountDownLatch runs = new CountDownLatch(3);
-        try (Housekeeping housekeeping = new Housekeeping()) {
+        try (Housekeeping housekeeping = new Housekeeping(NodeRuntime.system())) {
             housekeeping.every(
                     () -> {
                         if (asked.incrementAndGet() == 2) {

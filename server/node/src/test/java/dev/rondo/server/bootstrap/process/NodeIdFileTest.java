@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.security.ProtocolVersions;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,7 +25,7 @@ class NodeIdFileTest {
     Path dir;
 
     private NodeIdFile open() throws StartException {
-        return NodeIdFile.open(dir, "", ProtocolVersions.SUPPORTED);
+        return NodeIdFile.open(NodeRuntime.system().secureRandom(), dir, "", ProtocolVersions.SUPPORTED);
     }
 
     @Test

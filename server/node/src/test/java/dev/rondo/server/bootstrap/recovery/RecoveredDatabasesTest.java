@@ -7,6 +7,7 @@ import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -26,14 +27,17 @@ class RecoveredDatabasesTest {
     @CsvSource({"LOADING, Keys are missing", "FOLLOWING, No write is missing"})
     void theReportWarnsOfAnUnfinishedFullSync(String stage, String finding, @TempDir Path folder) throws IOException {
         Path checkpoint = folder.resolve("checkpoint");
-        try (KeyspaceFile keys = new KeyspaceFile(new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES), () -> {})) {
+        try (KeyspaceFile keys =
+                new KeyspaceFile(new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES), () -> {})) {
             keys.write(checkpoint, Map.of("rondo-source", Ascii.bytes(stage + " localhost 6379 ? -1 0 ")));
         }
         MemberId member = new MemberId(1, 1);
         Snapshot snapshot = new Snapshot(1, 1, new Members(List.of(member), List.of()));
         StoredGroup copy = new StoredGroup(0, member, new StoredState(HardState.NEW, snapshot, List.of()), checkpoint);
 
-        List<String> findings = new RecoveredDatabases(List.of(copy)).report().findings();
+        List<String> findings = new RecoveredDatabases(NodeRuntime.system(), List.of(copy))
+                .report()
+                .findings();
 
         assertTrue(findings.get(0).startsWith(finding), findings.toString());
     }

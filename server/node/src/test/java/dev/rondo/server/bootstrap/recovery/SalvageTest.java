@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap.recovery;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandSpec;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SalvageTest {
     private static final byte[] KEY = Ascii.bytes("k");
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, AllTypes.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, AllTypes.TYPES);
     private final Slot slot = databases.get(0).slotOf(KEY);
     private final Salvage salvage = new Salvage();
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,7 +36,7 @@ class ClusterFileTest {
     @Test
     void theFounderKeepsTheFirstMembers() throws IOException {
         ClusterFile file = open();
-        file.found();
+        file.found(new SplittableRandom());
         assertEquals(ID.length(), file.cluster().length());
         assertEquals(List.of(), file.founders());
         assertEquals(file.cluster(), open().cluster());
@@ -51,9 +52,9 @@ class ClusterFileTest {
     @Test
     void eachClusterHasAnotherId() throws IOException {
         ClusterFile file = open();
-        file.found();
+        file.found(new SplittableRandom());
         String first = file.cluster();
-        file.found();
+        file.found(new SplittableRandom());
         assertNotEquals(first, file.cluster());
     }
 
@@ -69,7 +70,7 @@ class ClusterFileTest {
         open().join(ID);
         Files.writeString(parent.resolve("raft").resolve("cluster.tmp"), "012");
         assertEquals(ID, open().cluster());
-        open().found();
+        open().found(new SplittableRandom());
         assertNotEquals(ID, open().cluster());
     }
 

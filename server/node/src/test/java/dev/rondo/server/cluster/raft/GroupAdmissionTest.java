@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -13,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class GroupAdmissionTest {
-    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
     private final GroupAdmission admission = new GroupAdmission(2, keyspace);
 
     @Test

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class LeaderlessSlotsTest {
     private static final int GROUP = SlotGroups.SLOTS_PER_GROUP;
 
-    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
     private final Set<Integer> askedGroups = new TreeSet<>();
     private final LeaderlessSlots slots = new LeaderlessSlots(keyspace, slot -> false, group -> {
         askedGroups.add(group);

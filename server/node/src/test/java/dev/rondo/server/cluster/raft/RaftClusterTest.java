@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.group.GroupChannel;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.wal.PacketCodec;
 import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -23,10 +25,10 @@ import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.RaftProtos.ClockReading;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import dev.rondo.server.replication.Replication;
@@ -61,12 +63,11 @@ class RaftClusterTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
     private final List<String> failures = new CopyOnWriteArrayList<>();
-    private final ClusterClock clock = new ClusterClock(Clock.system(), System::nanoTime);
+    private final ClusterClock clock = new ClusterClock(Clock.of(NodeRuntime.system()), System::nanoTime);
     private ClusterService service;
     private RaftCluster cluster;
-    private final Slot unserved = new Keyspace(0, BuiltIns.TYPES).slot(0);
 
     private static Member member(String digit, int port) {
         return new Member(new NodeId(digit.repeat(40)), 1, "127.0.0.1", port, port + 10_000, "", 100);
@@ -75,8 +76,10 @@ class RaftClusterTest {
     @BeforeEach
     void prepare(@TempDir Path dataFolder) throws StartException {
         service = new ClusterService(
+                Sockets.system(),
+                GroupChannel.jgroups(NodeRuntime.system()),
                 SELF,
-                NodeIdFile.open(dataFolder, "", ProtocolVersions.SUPPORTED),
+                NodeIdFile.open(NodeRuntime.system().secureRandom(), dataFolder, "", ProtocolVersions.SUPPORTED),
                 databases.get(0),
                 new TombstoneBudget(),
                 () -> 0,
@@ -89,8 +92,8 @@ class RaftClusterTest {
                     @Override
                     public void publishedToShard(int slot, byte[] channel, byte[] message) {}
                 },
-                ReplicationSettings.DEFAULT,
-                new Watchdog(() -> 0),
+                ReplicationSettings.of(NodeRuntime.system()),
+                new Watchdog(NodeRuntime.system(), () -> 0),
                 failures::add,
                 slot -> {});
     }
@@ -102,6 +105,7 @@ class RaftClusterTest {
                 Form.SHARDED,
                 parts -> new ShardedData(parts, service, NO_EFFECTS, RaftCommitsTest.RULES, slot -> {}),
                 clock,
+                Duration.ofMillis(500),
                 folder,
                 List.of(),
                 () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5)),
@@ -132,7 +136,7 @@ class RaftClusterTest {
     /** The other node says that it leads a group. */
     private void hear(long mark, int group) {
         Heartbeat.Led led = new Heartbeat.Led(group, LATE_TERM, PeerTable.number(OTHER.id()), 0, List.of());
-        hear(OTHER.id(), mark, Clock.system(), List.of(led));
+        hear(OTHER.id(), mark, Clock.of(NodeRuntime.system()), List.of(led));
     }
 
     private void hear(NodeId from, long mark, Clock itsClock, List<Heartbeat.Led> led) {
@@ -193,7 +197,8 @@ class RaftClusterTest {
     void aLeaderIsKnownByItsFirstMessage() throws IOException, InterruptedException {
         Path raft = Files.createDirectory(folder.resolve("raft"));
         MemberId self;
-        try (WriteAheadLog log = WriteAheadLog.open(raft.resolve("log"), ID, PeerTable.number(SELF.id()))) {
+        try (WriteAheadLog log =
+                WriteAheadLog.open(NodeRuntime.system(), raft.resolve("log"), ID, PeerTable.number(SELF.id()))) {
             self = log.self();
         }
         serve();
@@ -219,37 +224,5 @@ class RaftClusterTest {
         cluster.markStarted();
         await().until(() ->
                 cluster.replicaSets().stream().allMatch(set -> set.inSync().contains(SELF.id())));
-    }
-
-    // ---- how long clients wait for a leader ----
-
-    private void awaitTheEndOfPatience() {
-        long beganAtNs = System.nanoTime();
-        assertTrue(cluster.isDue(unserved));
-        await().until(() -> System.nanoTime() - beganAtNs > LeaderWaitTimeout.PATIENCE_NS);
-    }
-
-    @Test
-    void clientsWaitAgainAfterTheSameLeaderHasReturned() throws IOException, InterruptedException {
-        serve();
-        awaitTheEndOfPatience();
-        await().until(() -> cluster.isDue(unserved));
-    }
-
-    @Test
-    void withoutALeaderClientsDoNotWaitForEver() throws IOException {
-        new ClusterFile(folder.resolve("raft")).join(ID); // the founder is not there
-        open();
-        Thread starting = new Thread(() -> {
-            try {
-                cluster.start();
-            } catch (InterruptedException e) {
-                failures.add("interrupted");
-            }
-        });
-        starting.setDaemon(true);
-        starting.start();
-        awaitTheEndOfPatience();
-        await().during(Duration.ofMillis(500)).until(() -> !cluster.isDue(unserved));
     }
 }

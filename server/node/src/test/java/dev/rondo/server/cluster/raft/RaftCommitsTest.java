@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.raft.node.ScriptedTerm;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.commit.Changes;
@@ -48,7 +49,7 @@ public class RaftCommitsTest {
         }
     };
 
-    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
     private final Slot slot = serve(GROUP);
     private final Slot otherSlot = serve(OTHER_GROUP);
     private final ServedGroups served = new ServedGroups();

@@ -11,6 +11,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.node.ScriptedTerm;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolderTest;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
@@ -55,7 +56,7 @@ class SlotStateMachineTest {
     @TempDir
     Path parent;
 
-    private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
     private final List<Slot> slots = SlotGroups.slots(databases.get(0), GROUP);
     private final Slot slot = databases.get(0).slotOf(KEY);
     private final SlotStates states = PlainStates.of(databases.get(0));
@@ -141,7 +142,7 @@ class SlotStateMachineTest {
 
     /** The slots of another node. */
     private static final class Elsewhere {
-        final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+        final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
         final Slot slot = keyspace.slotOf(KEY);
 
         /** Sets the value of the key, and returns the change. */

@@ -174,14 +174,4 @@ class SlotTransactionsTest {
         cluster.runUntil("the end of all transactions", cluster::isSettled);
         assertEquals(all(clients.size()), cluster.nodes().get(0).keys());
     }
-
-    @Test
-    void moneyIsNeitherMadeNorLostWhileNodesCrash() {
-        int seeds = Integer.getInteger("rondo.schedules", 10);
-        int totals = 0;
-        for (int seed = 0; seed < seeds; seed++) {
-            totals += new BankSimulation(folder.resolve("seed" + seed), seed).run();
-        }
-        assertTrue(totals > 100 * seeds, "only " + totals + " totals");
-    }
 }

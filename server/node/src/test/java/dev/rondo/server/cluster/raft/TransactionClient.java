@@ -14,7 +14,6 @@ import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -165,15 +164,5 @@ final class TransactionClient implements SlotTransactions.Work {
     @Override
     public void refused(String reason) {
         error = reason;
-    }
-
-    /** The words of a reply that is an array of strings. */
-    static List<String> strings(String array) {
-        List<String> lines = List.of(array.split("\r\n"));
-        List<String> strings = new ArrayList<>();
-        for (int i = 2; i < lines.size(); i += 2) {
-            strings.add(lines.get(i));
-        }
-        return strings;
     }
 }

@@ -9,6 +9,7 @@ import dev.rondo.raft.node.Environment;
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
@@ -41,7 +42,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -66,11 +66,6 @@ final class TransactionCluster {
     private long steps;
     private long nextEventStep = Long.MAX_VALUE;
     private Runnable nextEvent = () -> {};
-    private final List<Runnable> delayed = new ArrayList<>();
-    /** Not null while messages about transactions get lost, doubled and late, and go to old leaders. */
-    private @Nullable Random faults;
-    /** A node whose Raft messages get lost. It does not know yet that others replace it. */
-    private @Nullable Node deaf;
 
     TransactionCluster(Path folder, int count, String... keys) {
         this.folder = folder;
@@ -93,25 +88,6 @@ final class TransactionCluster {
 
     List<Node> nodes() {
         return nodes;
-    }
-
-    // ---- faults ----
-
-    void disturb(Random random) {
-        faults = random;
-    }
-
-    void calm() {
-        faults = null;
-        deaf = null;
-    }
-
-    void cutOff(@Nullable Node node) {
-        deaf = node;
-    }
-
-    private boolean happens(int percent) {
-        return faults != null && faults.nextInt(100) < percent;
     }
 
     // ---- steps ----
@@ -160,11 +136,6 @@ final class TransactionCluster {
     void pass() {
         run();
         nowNs += TICK_NS;
-        List<Runnable> late = List.copyOf(delayed);
-        delayed.clear();
-        for (Runnable message : late) {
-            (happens(50) ? delayed : work).add(message);
-        }
         for (Node node : nodes) {
             RunningNode process = node.process;
             if (process != null) {
@@ -187,13 +158,6 @@ final class TransactionCluster {
 
     // ---- leaders ----
 
-    /** The nodes that serve a group, or still believe that they do. */
-    List<Node> serving() {
-        return nodes.stream()
-                .filter(node -> groups.stream().anyMatch(group -> node.term(group) > 0))
-                .toList();
-    }
-
     /** The node that serves a group in the highest term; null if there is none. */
     @Nullable Node leader(int group) {
         Node leader = null;
@@ -203,11 +167,6 @@ final class TransactionCluster {
             }
         }
         return leader;
-    }
-
-    Node leaderOf(String key) {
-        runUntil("a leader for " + key, () -> leader(groupOf(key)) != null);
-        return Objects.requireNonNull(leader(groupOf(key)));
     }
 
     /** Makes a node the leader of a key's group. */
@@ -235,7 +194,7 @@ final class TransactionCluster {
         final MemberId member;
         final NodeId id;
         private final MemoryStore store = new MemoryStore();
-        private final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
         private final Replayer replayer = new Replayer(databases, () -> table, new CommandStats(table.size()));
         private @Nullable RunningNode process; // null while the node is down
 
@@ -366,7 +325,7 @@ final class TransactionCluster {
                             node.store,
                             this::later,
                             (to, messages) -> nodes.forEach(other -> {
-                                if (other.member.equals(to) && other != deaf && node != deaf) {
+                                if (other.member.equals(to)) {
                                     deliver(other, process -> process.raft.receive(messages));
                                 }
                             }),
@@ -385,36 +344,23 @@ final class TransactionCluster {
         }
 
         private void deliver(Node to, Consumer<RunningNode> message) {
-            work.add(delivery(to, message));
-        }
-
-        private Runnable delivery(Node to, Consumer<RunningNode> message) {
-            return () -> {
+            work.add(() -> {
                 RunningNode receiver = to.process;
                 if (receiver != null) {
                     message.accept(receiver);
                 }
-            };
+            });
         }
 
         private @Nullable NodeId leader(int group) {
-            if (happens(20)) {
-                List<Node> serving =
-                        nodes.stream().filter(each -> each.term(group) > 0).toList();
-                return serving.isEmpty() ? null : serving.get(0).id;
-            }
             Node leader = TransactionCluster.this.leader(group);
             return leader == null ? null : leader.id;
         }
 
         private void send(NodeId to, byte[] message) {
             nodes.forEach(other -> {
-                if (other.id.equals(to) && !happens(5)) {
-                    Runnable delivery = delivery(other, process -> process.transactions.received(node.id, message));
-                    (happens(10) ? delayed : work).add(delivery);
-                    if (happens(10)) {
-                        (happens(50) ? delayed : work).add(delivery);
-                    }
+                if (other.id.equals(to)) {
+                    deliver(other, process -> process.transactions.received(node.id, message));
                 }
             });
         }

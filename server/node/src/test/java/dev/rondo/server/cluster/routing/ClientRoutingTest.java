@@ -10,7 +10,6 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.cluster.table.SimulatedMembers;
 import dev.rondo.server.cluster.table.SimulatedNode;
 import dev.rondo.server.keyspace.Slot;
@@ -32,8 +31,7 @@ class ClientRoutingTest {
     private final Member self = SimulatedMembers.member(1);
     private final Member victim = SimulatedMembers.member(2);
     private final Member third = SimulatedMembers.member(3);
-    private final SimulatedNode node =
-            new SimulatedNode(self, new SimulatedBus(random), random, () -> 0, new SimulationTrace(false));
+    private final SimulatedNode node = new SimulatedNode(self, new SimulatedBus(random), random, () -> 0);
     private long nowNs = Long.MAX_VALUE - 1_000_000_000; // overflows during the tests
     private final Map<NodeId, Long> heardAtNs = new HashMap<>();
     private final ClientRouting clientRouting =

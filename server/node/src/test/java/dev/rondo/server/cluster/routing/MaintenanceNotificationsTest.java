@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
@@ -20,7 +21,7 @@ class MaintenanceNotificationsTest {
     private final Random random = new Random(1);
     private final Member self = member(7001);
     private final Member other = member(7002);
-    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
     private final List<String> messages = new ArrayList<>();
     private SlotTable table = SlotTable.ofOne(1, self);
     private long nowMs = 1_000_000;

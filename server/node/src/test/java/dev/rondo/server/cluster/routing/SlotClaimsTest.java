@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -32,7 +33,7 @@ class SlotClaimsTest {
     private final Node second = new Node("2", 7002);
 
     private final class Node {
-        final Keyspace keyspace = Keyspace.ofSlots(DataTypes.STRINGS_ONLY, 1, 2, 3);
+        final Keyspace keyspace = Keyspace.ofSlots(NodeRuntime.system(), DataTypes.STRINGS_ONLY, 1, 2, 3);
         final FormerSlots former = new FormerSlots(keyspace, () -> nowNs, () -> TIMEOUT_NS);
         final Member self;
         final SlotClaims claims;

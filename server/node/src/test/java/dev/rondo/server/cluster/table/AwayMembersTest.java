@@ -8,6 +8,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
@@ -140,7 +141,7 @@ class AwayMembersTest {
     /** Otherwise a slot would forget its first deletion at once, while other slots remember theirs for an hour. */
     @Test
     void theOldestDeletionsOfAllSlotsMakeRoomForNewOnes() {
-        Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+        Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
         keyspace.keepTombstones(tombstoneBudget);
         next(ONE);
         for (int i = 0; i < 100; i++) {

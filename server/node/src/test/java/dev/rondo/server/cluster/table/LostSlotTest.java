@@ -9,7 +9,6 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.Slot;
@@ -36,7 +35,7 @@ class LostSlotTest {
     private final Set<Member> both = Set.of(loser.member, winner.member);
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     @AfterEach

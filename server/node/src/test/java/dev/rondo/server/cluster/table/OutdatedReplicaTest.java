@@ -12,7 +12,6 @@ import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulatedPlanner;
 import dev.rondo.server.cluster.SimulatedRules;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitRules.WithoutReplicas;
 import dev.rondo.server.commit.ReplicaCondition;
@@ -274,7 +273,7 @@ class OutdatedReplicaTest {
     }
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     private CommitLedger ledger(SimulatedNode node) {

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.SimulatedBus;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.cluster.routing.ClientRouting;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.keyspace.Slot;
@@ -26,11 +26,11 @@ class PlannerAuthorityTest {
     private final Random random = new Random(1);
     private final Member self = SimulatedMembers.member(1);
     private final Member other = SimulatedMembers.member(2);
-    private final SimulatedNode node =
-            new SimulatedNode(self, new SimulatedBus(random), random, () -> 0, new SimulationTrace(false));
+    private final SimulatedNode node = new SimulatedNode(self, new SimulatedBus(random), random, () -> 0);
     private final ClientRouting clientRouting =
             new ClientRouting(self, () -> node.table, node.replication.states(), (id, atNs) -> false, () -> 0);
     private final SlotAuthority authority = new PlannerAuthority(
+            NodeRuntime.system(),
             self.id(),
             node.replication,
             node.roles,

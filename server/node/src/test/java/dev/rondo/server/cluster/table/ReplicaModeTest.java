@@ -9,7 +9,6 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulatedRules;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
@@ -42,7 +41,7 @@ class ReplicaModeTest {
     private final CommitLedger ledger = first.replication.replicaMode(rules).newLedger(() -> {});
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     @BeforeEach

@@ -7,11 +7,13 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ManualRuntime;
 import dev.rondo.server.cluster.JournalReader;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
 import dev.rondo.server.cluster.SimulatedDisk;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.cluster.routing.ReportedHandovers;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
@@ -25,12 +27,10 @@ import dev.rondo.server.persistence.aof.AofJournal;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.state.ReplicationListener;
 import dev.rondo.server.replication.state.ReplicationSettings;
-import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.replication.verify.ReplicaComparison;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,6 @@ public final class SimulatedNode {
     private static final long NS_PER_MS = 1_000_000;
 
     public final Member member;
-    final int maxParked;
     public long streamLimitBytes = STREAM_LIMIT_BYTES; // for streams that open later
     public final SimulatedDisk disk;
     public final Keyspace keyspace;
@@ -74,12 +73,17 @@ public final class SimulatedNode {
     boolean hasNews;
     int urgentReports;
     final long largeValueBytes;
-    private final List<Loops.Loop> loops = new ArrayList<>();
-    private final SimulationTrace trace;
+    private final ManualRuntime runtime;
 
     /** Starts a node without data. */
-    public SimulatedNode(Member member, SimulatedBus bus, Random random, LongSupplier nanoTime, SimulationTrace trace) {
-        this(member, bus, random, nanoTime, trace, new SimulatedDisk(), () -> new Keyspace(0, BuiltIns.TYPES));
+    public SimulatedNode(Member member, SimulatedBus bus, Random random, LongSupplier nanoTime) {
+        this(
+                member,
+                bus,
+                random,
+                nanoTime,
+                new SimulatedDisk(),
+                () -> new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES));
     }
 
     /** Starts a node with what the disk has. Only the slots of the keyspaces exist. */
@@ -88,26 +92,17 @@ public final class SimulatedNode {
             SimulatedBus bus,
             Random random,
             LongSupplier nanoTime,
-            SimulationTrace trace,
             SimulatedDisk disk,
             Supplier<Keyspace> keyspaces) {
         this.disk = disk;
         this.keyspace = keyspaces.get();
         this.journal = new JournalReader(keyspaces.get());
         this.member = member;
-        this.trace = trace;
         this.nanoTime = nanoTime;
         keyspace.keepTombstones(tombstoneBudget);
+        runtime = ManualRuntime.stepped(nanoTime);
         ReplicationSettings settings = new ReplicationSettings(
-                new StreamSettings(
-                        (name, loop) -> {
-                            loops.add(loop);
-                            return () -> {};
-                        },
-                        nanoTime,
-                        80 + random.nextInt(200),
-                        400 + random.nextInt(800),
-                        0),
+                new StreamSettings(runtime, 80 + random.nextInt(200), 400 + random.nextInt(800), 0),
                 Journal.both(journal, new AofJournal(disk, keyspace, SimulatedCommands::keysOf, new History())),
                 1 + random.nextInt(200),
                 200 + random.nextInt(600),
@@ -115,7 +110,6 @@ public final class SimulatedNode {
                 1 + random.nextInt(3),
                 1 + random.nextInt(3),
                 1);
-        this.maxParked = settings.maxParked();
         largeValueBytes = settings.largeValueBytes();
         replication = new Replication(
                 settings,
@@ -136,11 +130,6 @@ public final class SimulatedNode {
         disk.load(keyspace, replication);
         keyspace.slots().stream().filter(slot -> slot.size() > 0).forEach(journal::becameUncertain);
         bus.connect(member.id(), replication);
-    }
-
-    /** Makes the node report its copies as one with an AOF does. */
-    void reportAsWithLog() {
-        heldSlots.areKept = () -> true;
     }
 
     public NodeId id() {
@@ -196,18 +185,12 @@ public final class SimulatedNode {
         }
     }
 
-    /** Runs one step of a random loop. */
-    boolean step(Random random) {
-        loops.removeIf(Loops.Loop::isOver);
-        return loops.get(random.nextInt(loops.size())).step();
-    }
-
     /** Runs one step of each loop. */
     public boolean stepAll() {
-        loops.removeIf(Loops.Loop::isOver);
+
         boolean some = false;
-        for (Loops.Loop loop : List.copyOf(loops)) {
-            some |= loop.step();
+        for (Agent agent : runtime.agents()) {
+            some |= runtime.step(agent);
         }
         return some;
     }
@@ -226,7 +209,6 @@ public final class SimulatedNode {
         if (next != null && next.epoch() > table.epoch()) {
             SlotTable previous = table;
             table = next;
-            trace.event("node " + (member.port() - 7000) + " applies " + next.epoch());
             if (awayMembers.tableChanged(previous, next, nowMs())) {
                 replication.announceAway();
             }

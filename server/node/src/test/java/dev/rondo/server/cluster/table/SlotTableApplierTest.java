@@ -9,7 +9,6 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotObserver;
 import java.util.List;
@@ -23,8 +22,7 @@ class SlotTableApplierTest {
     private final Random random = new Random(1);
     private final Member self = SimulatedMembers.member(1);
     private final Member other = SimulatedMembers.member(2);
-    private final SimulatedNode node =
-            new SimulatedNode(self, new SimulatedBus(random), random, () -> 0, new SimulationTrace(false));
+    private final SimulatedNode node = new SimulatedNode(self, new SimulatedBus(random), random, () -> 0);
     private final Slot slot = node.keyspace.slot(SLOT);
 
     private static SlotTable table(long epoch, List<NodeId> owners, boolean born, Member... members) {

@@ -9,7 +9,6 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.UnexplainedRepairs;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
@@ -38,7 +37,7 @@ class StaleReplicaTest {
     private final List<SimulatedNode> all = List.of(first, second, third);
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     @BeforeEach

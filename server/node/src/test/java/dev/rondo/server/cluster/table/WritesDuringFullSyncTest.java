@@ -10,7 +10,6 @@ import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
-import dev.rondo.server.cluster.SimulationTrace;
 import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.fullsync.SyncStats;
@@ -45,7 +44,7 @@ class WritesDuringFullSyncTest {
     private final SyncStats stats = primary.replication.syncStats();
 
     private SimulatedNode node(int i) {
-        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs, new SimulationTrace(false));
+        return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
     }
 
     @BeforeEach

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.transaction;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -18,7 +19,7 @@ class TransactionRecoveryTest {
     private static final TransactionId ID = new TransactionId(0, 1, 1);
     private static final Reservation RESERVATION = new Reservation(1, 10);
 
-    private final Keyspace keyspace = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES).get(0);
+    private final Keyspace keyspace = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES).get(0);
     private final Slot home = keyspace.slot(ID.home());
     private final Slot slot = keyspace.slot(RESERVATION.slot());
     private final List<Slot> changed = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.rondo.server.persistence.aof;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
@@ -74,7 +75,7 @@ public class AofCommitsTest {
     void repliesWaitForTheDiskFromTheFirstWriteOn(String policy, boolean isWaiting) throws Exception {
         Config config = new Config().set("appendonly", "yes").set("appendfsync", policy);
         for (String start : List.of("without a log", "with a log")) {
-            Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+            Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
             Storage storage = new Storage(config, folder, databases, NO_SCRIPTS, isBehind -> {});
             storage.load(NOTHING, 1);
             Effects effects = new Effects();

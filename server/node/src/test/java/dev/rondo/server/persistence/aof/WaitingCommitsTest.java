@@ -3,6 +3,7 @@ package dev.rondo.server.persistence.aof;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
@@ -125,13 +126,13 @@ class WaitingCommitsTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Replicas replicas = new Replicas();
 
     private Aof log(String appendOnly) throws Exception {
         Config config = new Config().set("appendonly", appendOnly).set("appendfsync", "always");
         SnapshotWriter snapshots = new SnapshotWriter(config, databases, AofCommitsTest.NO_SCRIPTS);
-        Aof log = new Aof(config, folder, snapshots, isBehind -> {});
+        Aof log = new Aof(NodeRuntime.system(), config, folder, snapshots, isBehind -> {});
         if (appendOnly.equals("yes")) {
             log.rewrites().run();
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
@@ -49,7 +50,8 @@ class KeyspaceSnapshotTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(DATABASES, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases =
+            new Databases(NodeRuntime.system(), DATABASES, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final SnapshotBudget budget = databases.memory().snapshotBudget();
 
     @Test

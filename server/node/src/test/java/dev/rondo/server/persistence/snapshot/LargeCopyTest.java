@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.PieceReader;
 import dev.rondo.server.datatype.PieceWriter;
 import dev.rondo.server.datatype.Value;
@@ -66,7 +67,7 @@ class LargeCopyTest {
     @TempDir
     Path folder;
 
-    private final Databases databases = new Databases(2, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final List<Slot> slots = List.of(slot(0, 0), slot(0, 1), slot(1, 0), slot(1, 1));
     private final Slot slot = slot(0, 0);
     private final SplittableRandom random = new SplittableRandom(1); // guarded by the locks

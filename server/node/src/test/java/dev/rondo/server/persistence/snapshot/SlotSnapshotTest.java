@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -43,7 +44,8 @@ class SlotSnapshotTest {
     @TempDir
     Path folder;
 
-    private final Slot slot = Keyspace.ofSlots(BuiltIns.TYPES, 0).slot(0);
+    private final Slot slot =
+            Keyspace.ofSlots(NodeRuntime.system(), BuiltIns.TYPES, 0).slot(0);
     private final SnapshotBudget.Account account =
             slot.memory().snapshotBudget().open(() -> {});
     private final List<EncodedKeys.Copy> copies = new ArrayList<>();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.command.PrimaryAndReplica;
 import dev.rondo.server.command.RandomCommand;
@@ -51,7 +52,7 @@ class SlotsFileTest {
     private final Slot slot = slots(databases).get(0);
 
     private static Databases empty() {
-        return Databases.sharded(1, BuiltIns.TYPES);
+        return Databases.sharded(NodeRuntime.system(), 1, BuiltIns.TYPES);
     }
 
     private static List<Slot> slots(Databases of) {
@@ -157,7 +158,7 @@ class SlotsFileTest {
         nodes.runAll("SET {t}k 1 EX 60; HSET {t}h f v; HEXPIRE {t}h 60 FIELDS 1 f");
         Path file = folder.resolve("slots");
         assertTrue(SlotsFile.write(slots(nodes.primary), file));
-        Databases loaded = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        Databases loaded = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
 
         SlotsFile.read(file, loaded, slots(loaded), nodes.nowMs + 3_600_000);
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -29,18 +30,11 @@ class SnapshotWriterTest {
     Path folder;
 
     private final Config config = new Config();
-    private final Databases databases = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final SnapshotWriter writer = new SnapshotWriter(config, databases, AofCommitsTest.NO_SCRIPTS);
 
     private Snapshots snapshots(Path in) {
         return new Snapshots(config, in, databases, AofCommitsTest.NO_SCRIPTS, writer);
-    }
-
-    /** Needs the monitor of the writer. */
-    private void awaitEnd() throws InterruptedException {
-        while (writer.present() != null) {
-            writer.wait();
-        }
     }
 
     @AfterEach
@@ -56,42 +50,40 @@ class SnapshotWriterTest {
             assertTrue(snapshots.isSaving());
             assertFalse(snapshots.saveInBackground());
             assertFalse(snapshots.save());
-            awaitEnd();
-            assertEquals(1, snapshots.starts());
-            assertTrue(Files.exists(folder.resolve("dump.rdb")));
         }
+        writer.awaitEnd(SnapshotWriter.Purpose.SNAPSHOT);
+        assertEquals(1, snapshots.starts());
+        assertTrue(Files.exists(folder.resolve("dump.rdb")));
     }
 
     @Test
     void aFailureIsKnownWhenTheSnapshotIsNoLongerInProgress() throws Exception {
         Snapshots snapshots = snapshots(folder.resolve("missing"));
-        synchronized (writer) {
-            snapshots.saveInBackground();
-            awaitEnd();
-            assertTrue(snapshots.hasFailed());
-            assertEquals(1, snapshots.starts());
-        }
+        snapshots.saveInBackground();
+        writer.awaitEnd(SnapshotWriter.Purpose.SNAPSHOT);
+        assertTrue(snapshots.hasFailed());
+        assertEquals(1, snapshots.starts());
     }
 
     @Test
     void aRewriteIsInProgressBeforeItsThreadRuns() throws Exception {
-        Aof log = new Aof(config, folder, writer, isBehind -> {});
+        Aof log = new Aof(NodeRuntime.system(), config, folder, writer, isBehind -> {});
         AofRewrites rewrites = log.rewrites();
         synchronized (writer) {
             rewrites.runInBackground();
             assertTrue(rewrites.isRunning());
             assertFalse(rewrites.isScheduled());
-            awaitEnd();
-            assertEquals(1, rewrites.starts());
-            assertTrue(log.isOn());
         }
+        writer.awaitEnd(SnapshotWriter.Purpose.LOG_BASE);
+        assertEquals(1, rewrites.starts());
+        assertTrue(log.isOn());
         log.end();
     }
 
     @Test
     void aRewriteWaitsForASnapshotWhoseThreadHasNotRunYet() throws Exception {
         config.set("appendonly", "yes");
-        AofRewrites rewrites = new Aof(config, folder, writer, isBehind -> {}).rewrites();
+        AofRewrites rewrites = new Aof(NodeRuntime.system(), config, folder, writer, isBehind -> {}).rewrites();
         synchronized (writer) {
             snapshots(folder).saveInBackground();
             rewrites.runInBackground();
@@ -119,10 +111,11 @@ class SnapshotWriterTest {
         Snapshots snapshots = snapshots(folder);
         synchronized (writer) {
             snapshots.saveInBackground();
-            writer.cancel();
-            assertNull(writer.present());
-            assertFalse(Files.exists(folder.resolve("dump.rdb")));
-            assertFalse(snapshots.hasFailed());
+            assertTrue(snapshots.cancel());
         }
+        writer.cancel();
+        assertNull(writer.present());
+        assertFalse(Files.exists(folder.resolve("dump.rdb")));
+        assertFalse(snapshots.hasFailed());
     }
 }

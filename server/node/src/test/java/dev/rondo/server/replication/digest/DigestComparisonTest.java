@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
@@ -82,7 +83,10 @@ class DigestComparisonTest {
         DigestComparison comparison = comparison();
         assertFalse(comparison.step(4096));
         new InSyncReplicas(
-                        new SlotStates(new Keyspace(0, BuiltIns.TYPES)), () -> SlotTable.NONE, peer -> null, () -> {})
+                        new SlotStates(new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES)),
+                        () -> SlotTable.NONE,
+                        peer -> null,
+                        () -> {})
                 .endAll(slot);
         finish(comparison);
         assertEquals(SlotDigest.buckets(KEYS, 0, 8), comparison.differences().cardinality());

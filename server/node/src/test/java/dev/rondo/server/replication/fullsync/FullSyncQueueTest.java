@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.types.BuiltIns;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class FullSyncQueueTest {
     private static final long MS = 1_000_000;
 
-    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
     private final FullSyncQueue queue = new FullSyncQueue();
 
     private FullSync ask(int slot) {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ManualRuntime;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
@@ -74,12 +76,12 @@ class HandoverReceiverTest {
     }
 
     private final List<Boolean> answers = new ArrayList<>();
-    private final Keyspace keyspace = Keyspace.ofSlots(BuiltIns.TYPES, SLOT);
+    private final Keyspace keyspace = Keyspace.ofSlots(NodeRuntime.system(), BuiltIns.TYPES, SLOT);
     private final SlotStates states = new SlotStates(keyspace);
     private final SlotState state = states.of(SLOT);
     private final ReplicationTransport bus = new Answers();
     private final Streams streams = new Streams(
-            new StreamSettings((name, loop) -> () -> {}, () -> 0, 4096, 1 << 20, 0),
+            new StreamSettings(ManualRuntime.stepped(() -> 0), 4096, 1 << 20, 0),
             bus,
             1,
             () -> 0,

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ManualRuntime;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -16,7 +19,6 @@ import dev.rondo.server.replication.primary.InSyncReplicas;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotStates;
-import dev.rondo.server.replication.stream.Loops;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.ReplicationMessages;
@@ -80,26 +82,11 @@ class MergeSenderTest {
     }
 
     private final Winner winner = new Winner();
-    private final Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
-    private final List<Loops.Loop> loops = new ArrayList<>();
+    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
     private long nowNs = 1;
+    private final ManualRuntime runtime = ManualRuntime.stepped(() -> nowNs);
     private final ReplicationSettings settings = new ReplicationSettings(
-            new StreamSettings(
-                    (name, loop) -> {
-                        loops.add(loop);
-                        return () -> {};
-                    },
-                    () -> nowNs,
-                    4096,
-                    1 << 20,
-                    0),
-            Journal.NONE,
-            CHUNK_BYTES,
-            BACKLOG_BYTES,
-            1 << 20,
-            8,
-            1,
-            1);
+            new StreamSettings(runtime, 4096, 1 << 20, 0), Journal.NONE, CHUNK_BYTES, BACKLOG_BYTES, 1 << 20, 8, 1, 1);
     private boolean opening = true;
     private final Streams streams = new Streams(settings.streams(), winner, 1, () -> 0, stream -> open(), stream -> {});
     private final SlotStates states = new SlotStates(keyspace);
@@ -146,9 +133,8 @@ class MergeSenderTest {
         boolean more = true;
         while (more) {
             more = merges.step();
-            loops.removeIf(Loops.Loop::isOver);
-            for (Loops.Loop loop : loops) {
-                more |= loop.step();
+            for (Agent agent : runtime.agents()) {
+                more |= runtime.step(agent);
             }
         }
     }

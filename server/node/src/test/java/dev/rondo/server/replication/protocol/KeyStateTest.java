@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.Limits;
@@ -34,8 +35,8 @@ import org.junit.jupiter.api.Test;
 final class KeyStateTest {
     private static final int HEAD_BYTES = 5; // length and kind
 
-    private final Slot source = new Keyspace(0, BuiltIns.TYPES).slot(0);
-    private final Slot copy = new Keyspace(0, BuiltIns.TYPES).slot(0);
+    private final Slot source = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES).slot(0);
+    private final Slot copy = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES).slot(0);
 
     @BeforeEach
     void lock() {

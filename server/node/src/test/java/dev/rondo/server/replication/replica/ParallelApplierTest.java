@@ -3,6 +3,7 @@ package dev.rondo.server.replication.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.replication.protocol.SlotRecord;
 import dev.rondo.server.replication.stream.RecordKind;
 import java.util.Collection;
@@ -38,7 +39,7 @@ final class ParallelApplierTest {
 
     @Test
     void severalThreadsApplyALargeMessageAndEachSlotKeepsItsOrder() {
-        try (ParallelApplier threads = new ParallelApplier(THREADS, this::apply)) {
+        try (ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, this::apply)) {
             threads.applyAll(records, LARGE_BYTES);
         }
         assertEquals(bySlot(records), bySlot(applied));
@@ -47,7 +48,7 @@ final class ParallelApplierTest {
 
     @Test
     void theCallerAppliesASmallMessageItself() {
-        try (ParallelApplier threads = new ParallelApplier(THREADS, this::apply)) {
+        try (ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, this::apply)) {
             threads.applyAll(records, ParallelApplier.MIN_SHARE_BYTES);
         }
         assertEquals(records, List.copyOf(applied));
@@ -57,7 +58,7 @@ final class ParallelApplierTest {
     /** The bus uses the array of the message again as soon as the call ends. */
     @Test
     void aFailureIsReportedOnlyWhenAllThreadsHaveEnded() {
-        try (ParallelApplier threads = new ParallelApplier(THREADS, record -> {
+        try (ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, record -> {
             if (record.slot() == 0) {
                 throw new OutOfMemoryError();
             }
@@ -72,7 +73,7 @@ final class ParallelApplierTest {
 
     @Test
     void aMessageThatArrivesWhileTheNodeStopsIsStillApplied() {
-        ParallelApplier threads = new ParallelApplier(THREADS, this::apply);
+        ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, this::apply);
         threads.close();
         threads.applyAll(records, LARGE_BYTES);
         assertEquals(bySlot(records), bySlot(applied));

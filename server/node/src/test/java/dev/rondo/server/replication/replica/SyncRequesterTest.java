@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ManualRuntime;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotState;
@@ -20,11 +22,15 @@ class SyncRequesterTest {
     private static final NodeId PRIMARY = new NodeId("1".repeat(40));
 
     private final AtomicLong nowNs = new AtomicLong();
-    private final StreamSettings clock = new StreamSettings(StreamSettings.DEFAULT.loops(), nowNs::get, 4096, 4096, 0);
-    private final SlotStates states = new SlotStates(Keyspace.ofSlots(BuiltIns.TYPES, 7));
+    private final StreamSettings clock = new StreamSettings(ManualRuntime.withClock(nowNs::get), 4096, 4096, 0);
+    private final SlotStates states = new SlotStates(Keyspace.ofSlots(NodeRuntime.system(), BuiltIns.TYPES, 7));
     private final SlotState state = states.of(7);
     private final SyncRequester requests = new SyncRequester(
-            new ReplicationSettings(clock, ReplicationSettings.DEFAULT.journal(), 1, 1, 1, 1, 1, 1), states, null, 0);
+            new ReplicationSettings(
+                    clock, ReplicationSettings.of(NodeRuntime.system()).journal(), 1, 1, 1, 1, 1, 1),
+            states,
+            null,
+            0);
 
     @BeforeEach
     void ask() {

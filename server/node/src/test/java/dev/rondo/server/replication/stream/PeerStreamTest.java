@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ManualRuntime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -62,7 +65,12 @@ class PeerStreamTest {
 
     private static PeerStream open(Peer peer, long limitBytes, List<String> breaks) {
         PeerStream stream = new PeerStream(
-                StreamSettings.DEFAULT, PEER, 7, limitBytes, peer, (broken, reason) -> breaks.add(reason));
+                StreamSettings.of(NodeRuntime.system()),
+                PEER,
+                7,
+                limitBytes,
+                peer,
+                (broken, reason) -> breaks.add(reason));
         peer.stream.complete(stream);
         stream.start();
         return stream;
@@ -70,9 +78,10 @@ class PeerStreamTest {
 
     @Test
     void theLagIsTheAgeOfWhatThePeerLacks() {
-        Loops idle = (name, loop) -> () -> {};
+
         AtomicLong seconds = new AtomicLong();
-        StreamSettings settings = new StreamSettings(idle, () -> seconds.get() * 1_000_000_000, 4096, 1 << 20, 0);
+        StreamSettings settings =
+                new StreamSettings(ManualRuntime.stepped(() -> seconds.get() * 1_000_000_000), 4096, 1 << 20, 0);
         PeerStream stream = new PeerStream(
                 settings, PEER, 7, LIMIT_BYTES, (message, length) -> true, (broken, reason) -> fail(reason));
         stream.start();
@@ -95,7 +104,7 @@ class PeerStreamTest {
         Peer peer = new Peer();
         peer.acknowledging = false;
         AtomicLong nanos = new AtomicLong(1);
-        StreamSettings settings = new StreamSettings(StreamSettings.DEFAULT.loops(), nanos::get, 4096, 1 << 20, 0);
+        StreamSettings settings = new StreamSettings(ManualRuntime.withClock(nanos::get), 4096, 1 << 20, 0);
         try (PeerStream stream =
                 new PeerStream(settings, PEER, 7, LIMIT_BYTES, peer, (broken, reason) -> fail(reason))) {
             peer.stream.complete(stream);
@@ -112,17 +121,14 @@ class PeerStreamTest {
     @Test
     void aBusyStreamAsksForFewAcknowledgementsUnlessSomebodyWaits() {
         Peer peer = new Peer();
-        List<Loops.Loop> senders = new ArrayList<>();
-        Loops byHand = (name, loop) -> {
-            senders.add(loop);
-            return () -> {};
-        };
+
         AtomicLong nowNs = new AtomicLong();
-        StreamSettings settings = new StreamSettings(byHand, nowNs::get, 4096, 1 << 20, 0);
+        ManualRuntime byHand = ManualRuntime.stepped(nowNs::get);
+        StreamSettings settings = new StreamSettings(byHand, 4096, 1 << 20, 0);
         PeerStream stream = new PeerStream(settings, PEER, 7, LIMIT_BYTES, peer, (broken, reason) -> fail(reason));
         peer.stream.complete(stream);
         stream.start();
-        Loops.Loop sender = senders.get(0);
+        Agent sender = byHand.agents().get(0);
         IntConsumer send = bytes -> {
             stream.append(record(new byte[bytes]));
             sender.step();
@@ -221,9 +227,11 @@ class PeerStreamTest {
                 stream.append(record(content));
             }
             await().atMost(Duration.ofSeconds(20))
-                    .until(() -> peer.received >= StreamSettings.DEFAULT.unacknowledgedBytes());
+                    .until(() -> peer.received
+                            >= StreamSettings.of(NodeRuntime.system()).unacknowledgedBytes());
             assertTrue(peer.received
-                    < StreamSettings.DEFAULT.unacknowledgedBytes() + 2L * StreamSettings.DEFAULT.messageBytes());
+                    < StreamSettings.of(NodeRuntime.system()).unacknowledgedBytes()
+                            + 2L * StreamSettings.of(NodeRuntime.system()).messageBytes());
             peer.acknowledging = true;
             stream.acknowledge(peer.received);
             await().atMost(Duration.ofSeconds(20)).until(() -> stream.backlog() == 0);
@@ -294,7 +302,7 @@ class PeerStreamTest {
 
     private static PeerStream silent() {
         return new PeerStream(
-                StreamSettings.DEFAULT,
+                StreamSettings.of(NodeRuntime.system()),
                 PEER,
                 7,
                 LIMIT_BYTES,

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.ManualRuntime;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class StreamsTest {
     }
 
     private final Streams streams = new Streams(
-            new StreamSettings((name, loop) -> () -> {}, () -> 0, 4 * KB, 16 * KB, 0),
+            new StreamSettings(ManualRuntime.stepped(() -> 0), 4 * KB, 16 * KB, 0),
             new Silent(),
             1,
             () -> 0,

@@ -2,6 +2,7 @@ package dev.rondo.server.types.zset;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandRunner;
 import dev.rondo.server.command.CommandTable;
@@ -18,7 +19,7 @@ class SortedSetAlgebraCommandsTest {
 
     private final CommandRunner runner = new CommandRunner(
             new CommandTable(Commands.ofData(() -> 1 << 20)),
-            new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES),
+            new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES),
             (effects, nowMs) -> {});
 
     private String run(String line) {

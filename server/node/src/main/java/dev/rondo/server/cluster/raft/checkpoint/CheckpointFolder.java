@@ -4,7 +4,6 @@ import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +11,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,7 +24,7 @@ public final class CheckpointFolder {
     /** Creates the folder if it is missing, deletes unfinished files, and checks the format version of the others. */
     public CheckpointFolder(Path folder) throws IOException {
         this.folder = folder;
-        Files.createDirectories(folder);
+        Folders.create(folder);
         for (Path file : files()) {
             if (file.toString().endsWith(".tmp")) {
                 Files.delete(file);
@@ -54,10 +52,10 @@ public final class CheckpointFolder {
         Map<String, Long> newestIndexes = new HashMap<>();
         Map<String, Long> newestSizes = new HashMap<>();
         long bytes = 0;
-        for (File file : Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0])) {
-            long size = file.length();
+        for (Path file : Folders.listOrEmpty(folder)) {
+            long size = Folders.sizeOrZero(file);
             bytes += size;
-            Matcher name = NAME.matcher(file.getName());
+            Matcher name = NAME.matcher(file.getFileName().toString());
             if (name.matches() && Long.parseLong(name.group(2)) > newestIndexes.getOrDefault(name.group(1), -1L)) {
                 newestIndexes.put(name.group(1), Long.valueOf(name.group(2)));
                 newestSizes.put(name.group(1), size);

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft.checkpoint;
 import dev.rondo.membership.group.RateLimitedWarning;
 import dev.rondo.raft.node.Checkpoint;
 import dev.rondo.raft.node.RaftNode;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.Databases;
@@ -34,8 +35,7 @@ public final class Checkpointer {
     private final DeletedData deleted;
     private final ServedGroups served;
     private final LongSupplier nanoTime;
-    private final RateLimitedWarning fullLogs = new RateLimitedWarning(
-            log, "Raft logs too full for writes, because a script or the disk delays checkpoints");
+    private final RateLimitedWarning fullLogs;
     private final AtomicLongArray withinLimitAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     private final AtomicLongArray logBytes = new AtomicLongArray(SlotGroups.GROUPS); // at the last tick
     /** The size of each group's last checkpoint that this process has written. */
@@ -53,6 +53,9 @@ public final class Checkpointer {
             RaftLogBudget budget,
             ServedGroups served,
             LongSupplier nanoTime) {
+        NodeRuntime runtime = databases.runtime();
+        this.fullLogs = new RateLimitedWarning(
+                runtime, log, "Raft logs too full for writes, because a script or the disk delays checkpoints");
         this.served = served;
         this.nanoTime = nanoTime;
         this.heapBudget = budget;

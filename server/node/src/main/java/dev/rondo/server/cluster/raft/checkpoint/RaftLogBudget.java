@@ -1,6 +1,7 @@
 package dev.rondo.server.cluster.raft.checkpoint;
 
 import dev.rondo.raft.node.NodeOptions;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.jvm.Sizing;
 
@@ -20,8 +21,9 @@ public record RaftLogBudget(long totalBytes) {
     private static final long MIN_BYTES = 64L << 20;
 
     /** An eighth of the heap of this JVM. */
-    public static RaftLogBudget ofHeap() {
-        return new RaftLogBudget(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
+    public static RaftLogBudget ofHeap(NodeRuntime runtime) {
+        int kilobytes = Math.toIntExact(Runtime.getRuntime().maxMemory() / HEAP_DIVISOR >> 10);
+        return new RaftLogBudget((long) runtime.limit("raft-logs-kilobytes", kilobytes, 128) << 10);
     }
 
     /**

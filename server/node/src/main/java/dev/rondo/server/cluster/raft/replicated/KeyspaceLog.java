@@ -3,11 +3,11 @@ package dev.rondo.server.cluster.raft.replicated;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.Key;

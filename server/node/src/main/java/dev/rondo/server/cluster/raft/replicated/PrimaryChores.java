@@ -2,9 +2,9 @@ package dev.rondo.server.cluster.raft.replicated;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.dispatch.ScriptLanes;
-import dev.rondo.server.jvm.Guard;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

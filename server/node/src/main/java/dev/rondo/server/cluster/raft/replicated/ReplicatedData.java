@@ -7,6 +7,7 @@ import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.node.StateMachine;
 import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.GroupData;
 import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointWriter;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ReplicatedData implements GroupData {
     private static final int GROUP = KeyspaceStateMachine.GROUP;
     /** A checkpoint is due when the log is larger than the keys, and than this. So its cost per write is bounded. */
-    private static final long MIN_LOG_BYTES = 64L << 20;
+    private static final int MIN_LOG_BYTES = 64 << 20;
     /** It is also due after so many entries, because the index of the WAL is on the heap. */
     private static final long MAX_LOG_ENTRIES = 1_000_000;
     /** How much longer the log may get while another node needs it. After a checkpoint, that node needs all keys. */
@@ -54,6 +55,7 @@ public final class ReplicatedData implements GroupData {
     private final ReplicatedCommits commits;
     private final KeyspaceStateMachine machine;
     private final CheckpointWriter checkpoints;
+    private final int minLogBytes;
 
     /**
      * The parts of the node that run commands.
@@ -68,6 +70,7 @@ public final class ReplicatedData implements GroupData {
             Watchdog watchdog) {}
 
     public ReplicatedData(GroupParts parts, Commands commands, CommitRules rules, NodeOptions options) {
+        NodeRuntime runtime = parts.runtime();
         this.parts = parts;
         this.options = options;
         this.state = new ReplicatedState(
@@ -81,7 +84,8 @@ public final class ReplicatedData implements GroupData {
                 new ReplicatedCommits(log, rules, options.raft().acknowledgement(), parts.served(), commands.pauseGate);
         this.chores = new PrimaryChores(parts, state, commands.scripts, commits::progressed);
         this.machine = new KeyspaceStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);
-        this.checkpoints = new CheckpointWriter(parts.checkpoints(), machine::write, parts.loader(), System::nanoTime);
+        this.minLogBytes = runtime.limit("checkpoint-log-bytes", MIN_LOG_BYTES, 16 << 10);
+        this.checkpoints = new CheckpointWriter(parts.checkpoints(), machine::write, parts.loader(), runtime::nanoTime);
     }
 
     /** The options of Raft for a value of the directive {@code commit-mode}. */
@@ -152,7 +156,7 @@ public final class ReplicatedData implements GroupData {
         chores.tick();
         node.logBytes().thenAccept(sizes -> parts.databases().memory().logBytes(sizes[GROUP]));
         GroupStore.Size size = node.storedLog();
-        long times = Math.max(size.bytes() / Math.max(MIN_LOG_BYTES, bytes(GROUP)), size.entries() / MAX_LOG_ENTRIES);
+        long times = Math.max(size.bytes() / Math.max(minLogBytes, bytes(GROUP)), size.entries() / MAX_LOG_ENTRIES);
         boolean isNeeded = parts.transfers().isBeingSent(GROUP) || awaitsVoter.test(GROUP);
         checkpoints.tick(node, GROUP, log.isClean() && times >= (isNeeded ? TIMES_WHILE_NEEDED : 1));
         boolean isFull = times >= TIMES_WHEN_FULL && checkpoints.hasFailed(GROUP);

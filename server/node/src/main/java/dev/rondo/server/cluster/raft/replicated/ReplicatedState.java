@@ -2,10 +2,10 @@ package dev.rondo.server.cluster.raft.replicated;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.runtime.Guard;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.dispatch.Quarantine;
-import dev.rondo.server.jvm.Guard;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
@@ -90,7 +90,7 @@ public final class ReplicatedState {
             throws IOException {
         ReplicatedState state = new ReplicatedState(
                 databases, () -> commands, new CommandStats(commands.size()), new ScriptCache(), quarantine);
-        state.load(checkpoint, System.currentTimeMillis());
+        state.load(checkpoint, databases.runtime().wallMs());
         records.forEach(state::apply);
         state.repair.end();
         return state.suspects.names();

@@ -94,7 +94,7 @@ public final class ShadowKeyspace {
 
         Replica(Databases server, Supplier<CommandTable> commands) {
             this.server = server;
-            this.shadow = new Databases(server.count(), Slot.Role.PRIMARY, server.types());
+            this.shadow = new Databases(server.runtime(), server.count(), Slot.Role.PRIMARY, server.types());
             this.commands = commands;
             KeyspaceLog log = new KeyspaceLog(shadow, commands);
             log.loaded(0);

@@ -70,7 +70,7 @@ public final class AofDirectory {
             throw new IOException("The name of the append-only log is too long: " + logName);
         }
         AofDirectory directory = new AofDirectory(dataFolder.resolve(folderName), logName);
-        directory.createFolder();
+        Folders.create(directory.folder);
         directory.load();
         if (takesOver) {
             directory.takeOver(dataFolder.resolve(logName));
@@ -79,13 +79,6 @@ public final class AofDirectory {
         directory.deleteTemporaryFiles();
         directory.deleteHistory();
         return directory;
-    }
-
-    private void createFolder() throws IOException {
-        if (!Files.isDirectory(folder)) {
-            Files.createDirectory(folder);
-            Folders.forceParentOf(folder);
-        }
     }
 
     private void load() throws IOException {
@@ -272,7 +265,7 @@ public final class AofDirectory {
 
     /** Creates the next incremental file, and names it in the manifest. */
     public AofFile addIncrement() throws IOException {
-        createFolder(); // somebody may have deleted it
+        Folders.create(folder); // somebody may have deleted it
         Manifest.Part part = manifest.nextIncrement(logName);
         AofFile file = AofFile.open(path(part));
         try {
@@ -292,7 +285,7 @@ public final class AofDirectory {
      */
     public AofFile beginAnew() throws IOException {
         if (!Files.exists(manifestFile())) {
-            createFolder(); // somebody may have deleted it
+            Folders.create(folder); // somebody may have deleted it
             replaceManifest(Manifest.EMPTY);
         }
         Manifest.Part part = manifest.nextIncrement(logName);

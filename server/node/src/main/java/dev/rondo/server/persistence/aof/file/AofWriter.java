@@ -1,11 +1,15 @@
 package dev.rondo.server.persistence.aof.file;
 
-import dev.rondo.server.jvm.Guard;
+import dev.rondo.runtime.Agent;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.runtime.Worker;
 import dev.rondo.server.metrics.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,8 +36,6 @@ public final class AofWriter implements AutoCloseable {
     /** Usual time between two writes, if no reply waits for them. Each write costs as much as several commands. */
     private static final long GATHER_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private static final long NS_PER_MS = 1_000_000;
-
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Ticks do not count while the whole process stands still, as a clock would. */
@@ -41,10 +43,11 @@ public final class AofWriter implements AutoCloseable {
 
     private static final AofFailure STALLED = new AofFailure("the disk has not answered for 30 seconds", false);
 
+    private final NodeRuntime runtime;
     private final long maxUnwrittenBytes;
     private final long periodNs;
     private final Runnable listener;
-    private final Thread thread = new Thread(this::run, "append-only-log");
+    private final Worker worker;
     private volatile FsyncPolicy policy;
     private volatile long appended; // changed under the lock
     private volatile boolean isStalled;
@@ -61,6 +64,7 @@ public final class AofWriter implements AutoCloseable {
     private boolean isCalled; // whether the thread must not wait now
     private long coveredByBase;
     private long flushUpTo;
+    private @Nullable CountDownLatch nextStep; // null unless a caller of flush waits
     private boolean isClosing;
     private boolean isEnded;
     private boolean isComplete; // whether everything was on disk at the end
@@ -70,18 +74,28 @@ public final class AofWriter implements AutoCloseable {
     private final Deque<Block> done = new ArrayDeque<>();
     private boolean isFlushing;
     private long covered; // the writer thread's copy
-    private long forcedAtNs = System.nanoTime();
+    private long forcedAtNs;
     private boolean isRetrying;
-    private long gatherUntilNs = System.nanoTime();
+    private long gatherUntilNs;
     private long retryAtNs;
 
-    private AofWriter(AofFile file, FsyncPolicy policy, long maxUnwrittenBytes, long periodNs, Runnable listener)
+    private AofWriter(
+            NodeRuntime runtime,
+            AofFile file,
+            FsyncPolicy policy,
+            long maxUnwrittenBytes,
+            long periodNs,
+            Runnable listener)
             throws IOException {
-        this.out = new BlockWriter(file);
+        this.runtime = runtime;
+        this.forcedAtNs = runtime.nanoTime();
+        this.gatherUntilNs = runtime.nanoTime();
+        this.out = new BlockWriter(runtime, file);
         this.policy = policy;
         this.maxUnwrittenBytes = maxUnwrittenBytes;
         this.periodNs = periodNs;
         this.listener = listener;
+        this.worker = runtime.start("append-only-log", this::step);
     }
 
     /**
@@ -91,18 +105,22 @@ public final class AofWriter implements AutoCloseable {
      * @param listener called after each change of a position, of {@link #isBehind} or of {@link #failure}. Must not
      *     block
      */
-    public static AofWriter start(AofFile file, FsyncPolicy policy, long maxUnwrittenBytes, Runnable listener)
+    public static AofWriter start(
+            NodeRuntime runtime, AofFile file, FsyncPolicy policy, long maxUnwrittenBytes, Runnable listener)
             throws IOException {
-        return start(file, policy, maxUnwrittenBytes, PERIOD_NS, listener);
+        return start(runtime, file, policy, maxUnwrittenBytes, PERIOD_NS, listener);
     }
 
     /** Like the public method. {@code periodNs} is the time between two attempts, and between two forced writes. */
-    static AofWriter start(AofFile file, FsyncPolicy policy, long maxUnwrittenBytes, long periodNs, Runnable listener)
+    static AofWriter start(
+            NodeRuntime runtime,
+            AofFile file,
+            FsyncPolicy policy,
+            long maxUnwrittenBytes,
+            long periodNs,
+            Runnable listener)
             throws IOException {
-        AofWriter writer = new AofWriter(file, policy, maxUnwrittenBytes, periodNs, listener);
-        writer.thread.setDaemon(true);
-        writer.thread.start();
-        return writer;
+        return new AofWriter(runtime, file, policy, maxUnwrittenBytes, periodNs, listener);
     }
 
     /**
@@ -121,7 +139,7 @@ public final class AofWriter implements AutoCloseable {
                     appended += add(unit);
                     if (current.isFull()) {
                         endBlock();
-                        lock.notifyAll(); // gathering more would save nothing
+                        worker.wake(); // gathering more would save nothing
                     }
                 } catch (RuntimeException | Error e) {
                     discard(e);
@@ -193,14 +211,14 @@ public final class AofWriter implements AutoCloseable {
     private void wakeIfIdle() {
         if (isIdle) {
             isIdle = false;
-            lock.notifyAll();
+            worker.wake();
         }
     }
 
     private void call() {
         isCalled = true;
         isIdle = false;
-        lock.notifyAll();
+        worker.wake();
     }
 
     /**
@@ -287,25 +305,36 @@ public final class AofWriter implements AutoCloseable {
      * @return false if this did not succeed in time, or needs a new base file
      */
     public boolean flush(Duration timeout) {
+        long endNs = runtime.nanoTime() + timeout.toNanos();
+        long position;
         synchronized (lock) {
-            long position = appended;
-            long endNs = System.nanoTime() + timeout.toNanos();
+            position = appended;
             flushUpTo = Math.max(flushUpTo, position);
             call();
-            try {
-                while (out.synced() < position) {
-                    long leftNs = endNs - System.nanoTime();
-                    AofFailure failure = out.failure();
-                    if (leftNs <= 0 || isIdle && failure != null && failure.needsNewBase()) {
-                        return false;
-                    }
-                    TimeUnit.NANOSECONDS.timedWait(lock, leftNs);
+        }
+        try {
+            for (CountDownLatch step = nextStepBefore(position); step != null; step = nextStepBefore(position)) {
+                if (!runtime.await(step::await, endNs - runtime.nanoTime())) {
+                    break;
                 }
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                return false;
             }
-            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return out.synced() >= position;
+    }
+
+    /** Returns what opens at the writer's next step; null if the position is on disk, or needs a new base file. */
+    private @Nullable CountDownLatch nextStepBefore(long position) {
+        synchronized (lock) {
+            AofFailure failure = out.failure();
+            if (out.synced() >= position || isIdle && failure != null && failure.needsNewBase()) {
+                return null;
+            }
+            if (nextStep == null) {
+                nextStep = new CountDownLatch(1);
+            }
+            return nextStep;
         }
     }
 
@@ -322,42 +351,57 @@ public final class AofWriter implements AutoCloseable {
      * @return false if not everything is on disk
      */
     public boolean close(Duration timeout) {
-        long endNs = System.nanoTime() + timeout.toNanos();
-        boolean isOnDisk;
+        long endNs = runtime.nanoTime() + timeout.toNanos();
         synchronized (lock) {
             if (isClosing) {
                 return isComplete;
             }
             isClosing = true;
             isDiscarding = true;
-            isOnDisk = flush(timeout);
+        }
+        boolean isOnDisk = flush(timeout);
+        synchronized (lock) {
             isComplete = isOnDisk;
             isEnded = true;
             call();
         }
-        try {
-            thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(endNs - System.nanoTime())));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        boolean hasEnded = worker.awaitEnd(Math.max(TimeUnit.MILLISECONDS.toNanos(1), endNs - runtime.nanoTime()));
         if (!isOnDisk) {
             log.error("The append-only log is closed, but its last {} bytes may not be on disk", appended - synced());
         }
-        return isOnDisk && !thread.isAlive();
+        return isOnDisk && hasEnded;
     }
 
-    private void run() {
-        while (awaitWork()) {
-            work();
+    private long step() {
+        boolean isLast;
+        synchronized (lock) {
+            if (nextStep != null) {
+                nextStep.countDown();
+                nextStep = null;
+            }
+            long waitNs = idleNs();
+            if (waitNs > 0 && !isCalled) {
+                isIdle = !isRetrying && current.isIdle() && !isGathering();
+                return waitNs;
+            }
+            isIdle = false;
+            isCalled = false;
+            isLast = isEnded;
         }
-        out.close(isComplete() && writeAll() == null); // there may be a change of the file left
+        if (isLast) {
+            // There may be a change of the file left.
+            Guard.run(log, "The append-only file can't be closed", () -> out.close(isComplete() && writeAll() == null));
+            return Agent.END;
+        }
+        work();
+        return 0;
     }
 
     private void work() {
         Throwable error = writeAll();
         out.attempted(error);
         isRetrying = error != null;
-        long nowNs = System.nanoTime();
+        long nowNs = runtime.nanoTime();
         gatherUntilNs = nowNs + GATHER_NS;
         retryAtNs = nowNs + periodNs;
         out.takeSync(false);
@@ -367,7 +411,7 @@ public final class AofWriter implements AutoCloseable {
             } else {
                 out.force();
             }
-            forcedAtNs = System.nanoTime();
+            forcedAtNs = runtime.nanoTime();
         }
         out.publish(covered);
         Guard.run(log, "The listener of the append-only log has failed", listener);
@@ -385,53 +429,28 @@ public final class AofWriter implements AutoCloseable {
         }
     }
 
-    /** Returns false after the end. */
-    private boolean awaitWork() {
-        synchronized (lock) {
-            lock.notifyAll(); // callers of flush wait for the new position
-            long waitNs = idleNs();
-            while (waitNs > 0 && !isCalled) {
-                isIdle = !isRetrying && current.isIdle() && !isGathering();
-                sleep(waitNs);
-                waitNs = idleNs();
-            }
-            isIdle = false;
-            isCalled = false;
-            return !isEnded;
-        }
-    }
-
-    private void sleep(long maxNs) {
-        long maxMs = (maxNs - 1) / NS_PER_MS + 1;
-        try {
-            TimeUnit.MILLISECONDS.timedWait(lock, maxMs);
-        } catch (InterruptedException e) {
-            log.warn("Nobody may interrupt the thread of the append-only log", e);
-        }
-    }
-
     /**
      * Whether the thread still collects commands after its last write. It then wakes by its timer, so commands need not
      * wake it. False after a failure, because {@link #flush} then waits until the thread is idle.
      */
     private boolean isGathering() {
-        return policy != FsyncPolicy.ALWAYS && out.failure() == null && System.nanoTime() - gatherUntilNs < 0;
+        return policy != FsyncPolicy.ALWAYS && out.failure() == null && runtime.nanoTime() - gatherUntilNs < 0;
     }
 
     /** The time until there is something to do, if nobody calls. */
     private long idleNs() {
         if (isRetrying) {
-            return retryAtNs - System.nanoTime();
+            return retryAtNs - runtime.nanoTime();
         }
         if (!full.isEmpty() || policy == FsyncPolicy.ALWAYS && !current.isIdle()) {
             return 0;
         }
-        long gatherNs = gatherUntilNs - System.nanoTime();
+        long gatherNs = gatherUntilNs - runtime.nanoTime();
         if (!current.isIdle() || isGathering()) {
             return gatherNs;
         }
         return policy == FsyncPolicy.EVERYSEC && out.hasUnsynced()
-                ? forcedAtNs + periodNs - System.nanoTime()
+                ? forcedAtNs + periodNs - runtime.nanoTime()
                 : Long.MAX_VALUE;
     }
 
@@ -471,7 +490,7 @@ public final class AofWriter implements AutoCloseable {
     private boolean mustForce() {
         return switch (policy) {
             case ALWAYS -> true;
-            case EVERYSEC -> isFlushing || System.nanoTime() - forcedAtNs >= periodNs;
+            case EVERYSEC -> isFlushing || runtime.nanoTime() - forcedAtNs >= periodNs;
             case NO -> isFlushing;
         };
     }

@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof.file;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.metrics.Durations;
 import dev.rondo.server.resp.Ascii;
@@ -25,6 +26,7 @@ final class BlockWriter {
     private static final long NO_LOSS = 0;
     private static final String FORCE_FAILED = "the append-only file could not be forced to disk";
 
+    private final NodeRuntime runtime;
     private AofFile file;
     private long size; // end of the last complete block
     private long syncedSize;
@@ -40,10 +42,10 @@ final class BlockWriter {
     private @Nullable AofFailure writeFailure;
 
     /** A sync on another thread, of everything that was written before it. */
-    private static final class Sync {
+    private final class Sync {
         final long size;
         final long position;
-        final long startNs = System.nanoTime();
+        final long startNs = runtime.nanoTime();
         final CompletableFuture<Void> end;
 
         Sync(AofFile file, long size, long position) {
@@ -57,13 +59,7 @@ final class BlockWriter {
                             throw new CompletionException(e);
                         }
                     },
-                    Sync::onNewThread);
-        }
-
-        private static void onNewThread(Runnable work) {
-            Thread thread = new Thread(work, "append-only-sync");
-            thread.setDaemon(true);
-            thread.start();
+                    work -> runtime.spawn("append-only-sync", work));
         }
     }
 
@@ -74,7 +70,8 @@ final class BlockWriter {
     private final Durations fsyncs = new Durations();
 
     /** Continues a file, whose content is forced to disk first. */
-    BlockWriter(AofFile file) throws IOException {
+    BlockWriter(NodeRuntime runtime, AofFile file) throws IOException {
+        this.runtime = runtime;
         this.file = file;
         file.force();
         begin(file, file.size());
@@ -235,8 +232,8 @@ final class BlockWriter {
         }
         sync = null;
         try {
-            last.end.join();
-            fsyncs.since(last.startNs);
+            runtime.join(last.end);
+            fsyncs.add(runtime.nanoTime() - last.startNs);
             syncedSize = last.size;
             forced = last.position;
         } catch (CompletionException e) {
@@ -250,9 +247,9 @@ final class BlockWriter {
         if (!isLossy) {
             try {
                 if (size > syncedSize) {
-                    long startNs = System.nanoTime();
+                    long startNs = runtime.nanoTime();
                     file.force();
-                    fsyncs.since(startNs);
+                    fsyncs.add(runtime.nanoTime() - startNs);
                 }
                 syncedSize = size;
                 forced = written;

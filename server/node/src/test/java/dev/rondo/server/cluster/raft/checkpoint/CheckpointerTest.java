@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.raft.core.RaftGroup;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.command.IdleScript;
 import java.io.IOException;
@@ -51,7 +52,7 @@ class CheckpointerTest {
     @Test
     void theMemoryAccountLearnsTheSizeOfTheLogs() {
         fill();
-        node.tick(node.checkpointer(RaftLogBudget.ofHeap(), Runnable::run));
+        node.tick(node.checkpointer(RaftLogBudget.ofHeap(NodeRuntime.system()), Runnable::run));
         assertTrue(node.databases.memory().logBytes() > 3 * MEGABYTE);
     }
 
@@ -201,7 +202,7 @@ class CheckpointerTest {
     void aCheckpointThatFailsWithoutAnIoErrorCountsAsFailed() throws IOException {
         CheckpointFolder closed;
         try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("closed.zip"), Map.of("create", "true"))) {
-            closed = new CheckpointFolder(zip.getPath("checkpoints"));
+            closed = new CheckpointFolder(Files.createDirectory(zip.getPath("checkpoints")));
         }
         Checkpointer checkpointer = node.checkpointer(closed, BUDGET, Runnable::run);
         fill();

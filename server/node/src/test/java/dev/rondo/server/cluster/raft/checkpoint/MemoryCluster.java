@@ -9,6 +9,7 @@ import dev.rondo.raft.node.Environment;
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.RaftCommits;
 import dev.rondo.server.cluster.raft.RaftCommitsTest;
@@ -143,7 +144,7 @@ public final class MemoryCluster {
         boolean isVoterAway;
         final MemberId member;
         final NodeId id;
-        final Databases databases = new Databases(1, Slot.Role.ABSENT, BuiltIns.TYPES);
+        final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
         final CheckpointFolder checkpoints;
         final CommandRunner commands;
         final RaftCommits commits;
@@ -259,7 +260,7 @@ public final class MemoryCluster {
 
         /** Makes a checkpoint if the log has grown. */
         void makeCheckpoint() {
-            makeCheckpoint(RaftLogBudget.ofHeap());
+            makeCheckpoint(RaftLogBudget.ofHeap(NodeRuntime.system()));
         }
 
         void makeCheckpoint(RaftLogBudget budget) {

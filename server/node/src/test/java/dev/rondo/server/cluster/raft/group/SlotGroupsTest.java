@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft.group;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.raft.node.NodeOptions;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class SlotGroupsTest {
     @Test
     void eachSlotBelongsToOneGroup() {
-        Keyspace keyspace = new Keyspace(0, BuiltIns.TYPES);
+        Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
         List<Slot> all = new ArrayList<>();
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             List<Slot> slots = SlotGroups.slots(keyspace, group);

@@ -15,6 +15,7 @@ import dev.rondo.raft.node.Network;
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.ClusterClock;
 import dev.rondo.server.cluster.raft.GroupParts;
@@ -169,8 +170,8 @@ final class MemoryGroup {
     }
 
     final class Node implements GroupStore, SlotStateMachine.Listener {
-        final Databases databases = new Databases(2, Slot.Role.PRIMARY, BuiltIns.TYPES);
-        final ScriptLanes scripts = new ScriptLanes(() -> fail("no script runs"), false, () -> 0);
+        final Databases databases = new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, BuiltIns.TYPES);
+        final ScriptLanes scripts = new ScriptLanes(NodeRuntime.system(), () -> fail("no script runs"), false, () -> 0);
         final ServedGroups served = new ServedGroups();
         final PauseGate pauseGate = new PauseGate();
         final ReplicatedData data;
@@ -201,6 +202,7 @@ final class MemoryGroup {
             CommandStats stats = new CommandStats(TABLE.size());
             data = new ReplicatedData(
                     new GroupParts(
+                            NodeRuntime.system(),
                             databases,
                             served,
                             files,
@@ -212,7 +214,8 @@ final class MemoryGroup {
                             work::add,
                             group -> 2,
                             this),
-                    new ReplicatedData.Commands(() -> TABLE, stats, scripts, pauseGate, new Watchdog(() -> 1000)),
+                    new ReplicatedData.Commands(
+                            () -> TABLE, stats, scripts, pauseGate, new Watchdog(NodeRuntime.system(), () -> 1000)),
                     RaftCommitsTest.RULES,
                     options);
             ledger = requireNonNull(data.commitMode().newLedger(() -> {}));

@@ -4,6 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ShadowKeyspaceTest {
     private final ShadowKeyspace shadow = new ShadowKeyspace();
     private final CommandTable table = table();
-    private final Databases server = new Databases(1, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases server = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final CommandRunner runner = new CommandRunner(table, server, shadow.follow(server, () -> table));
 
     private static CommandTable table() {

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.raft.replicated;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class UnitApplierTest {
     private static final CommandTable TABLE = new CommandTable(Commands.ofData(() -> 64 << 20));
 
-    private final Databases databases = new Databases(3, Slot.Role.PRIMARY, BuiltIns.TYPES);
+    private final Databases databases = new Databases(NodeRuntime.system(), 3, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final KeyspaceLog log = new KeyspaceLog(databases, () -> TABLE);
     private final UnitApplier applier =
             new UnitApplier(databases, () -> TABLE, new CommandStats(TABLE.size()), log, new Quarantine(databases));

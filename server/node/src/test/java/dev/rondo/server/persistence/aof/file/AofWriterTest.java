@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -140,7 +141,8 @@ class AofWriterTest {
     void aFullDiskLeavesCompleteBlocksAndItsEndResumesTheLog() throws IOException {
         file.capacity(600);
         AtomicInteger calls = new AtomicInteger();
-        AofWriter writer = AofWriter.start(file, FsyncPolicy.ALWAYS, 1000, Logs.PERIOD_NS, calls::incrementAndGet);
+        AofWriter writer = AofWriter.start(
+                NodeRuntime.system(), file, FsyncPolicy.ALWAYS, 1000, Logs.PERIOD_NS, calls::incrementAndGet);
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
             append(writer, 0, "SET key " + i, "INCR n");
@@ -306,7 +308,8 @@ class AofWriterTest {
     @Test
     void appendsDontWaitForAStuckDisk() throws IOException {
         file.stick(true);
-        AofWriter writer = AofWriter.start(file, FsyncPolicy.ALWAYS, 100_000, Logs.PERIOD_NS, () -> {});
+        AofWriter writer =
+                AofWriter.start(NodeRuntime.system(), file, FsyncPolicy.ALWAYS, 100_000, Logs.PERIOD_NS, () -> {});
         String value = "x".repeat(1000);
         for (int i = 0; i < 1000; i++) {
             append(writer, 0, "SET " + i + " " + value);

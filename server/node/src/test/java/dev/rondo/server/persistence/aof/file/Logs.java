@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof.file;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +24,7 @@ final class Logs {
     }
 
     static AofWriter writer(AofFile file, FsyncPolicy policy) throws IOException {
-        return AofWriter.start(file, policy, MAX_UNWRITTEN, PERIOD_NS, () -> {});
+        return AofWriter.start(NodeRuntime.system(), file, policy, MAX_UNWRITTEN, PERIOD_NS, () -> {});
     }
 
     /** Appends the commands as one unit. */

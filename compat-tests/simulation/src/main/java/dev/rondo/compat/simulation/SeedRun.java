@@ -1,0 +1,140 @@
+package dev.rondo.compat.simulation;
+
+import dev.rondo.compat.checks.ClusterChecks;
+import dev.rondo.compat.checks.Settings;
+import dev.rondo.compat.checks.cluster.ClusterView;
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.simulation.cluster.SimulatedCluster;
+import dev.rondo.compat.simulation.cluster.Simulation;
+import dev.rondo.compat.simulation.kernel.SimulationFailure;
+import dev.rondo.runtime.Waits;
+import dev.rondo.runtime.Worker;
+import dev.rondo.server.bootstrap.TestHooks;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** One run: a cluster starts, gets load and some rounds of overlapping faults, and is checked after each round. */
+final class SeedRun {
+
+    /**
+     * @param failures empty if the run has passed
+     * @param trace equal for two runs in which the same has happened
+     */
+    record Result(List<String> failures, long trace, Duration virtualTime, int faults, Set<RarePath> reached) {}
+
+    private static final int ROUNDS = 3;
+    private static final int MAX_OVERLAPPING = 3;
+    private static final int MAX_OFFSET_MS = 4_000;
+
+    private final Setup setup;
+    private final Simulation simulation;
+    private final SplittableRandom random;
+    private final List<String> failures = new ArrayList<>();
+    private final Set<RarePath> reached = EnumSet.noneOf(RarePath.class);
+    private int faults;
+
+    private SeedRun(Setup setup, Simulation simulation) {
+        this.setup = setup;
+        this.simulation = simulation;
+        this.random = simulation.scheduler().random().split();
+    }
+
+    /**
+     * @param hooks for all nodes; tests plant bugs with them
+     * @param reader gets the lines of the timeline
+     */
+    static Result of(Setup setup, TestHooks hooks, Consumer<String> reader) {
+        Simulation simulation = new Simulation(setup.seed(), setup.conditions());
+        SeedRun run = new SeedRun(setup, simulation);
+        simulation.timeline().follow(reader.andThen(line -> run.note(path -> path.isInLog(line))));
+        simulation.timeline().note(setup + (setup.evicts() ? ", at maxmemory" : "") + ", " + setup.directives());
+        simulation.timeline().note(setup.conditions().toString());
+        try (simulation) {
+            run.run(hooks);
+        } catch (RuntimeException | AssertionError e) {
+            run.failures.add(describe(e));
+        }
+        return new Result(run.failures, simulation.scheduler().trace(), simulation.now(), run.faults, run.reached);
+    }
+
+    private static String describe(Throwable failure) {
+        StringWriter text = new StringWriter();
+        boolean isExplained = failure instanceof SimulationFailure;
+        text.append(isExplained ? failure.getMessage() + "\n" : "");
+        Throwable shown = isExplained ? failure.getCause() : failure;
+        if (shown != null) {
+            shown.printStackTrace(new PrintWriter(text));
+        }
+        return text.toString().strip();
+    }
+
+    private void run(TestHooks hooks) {
+        Settings.Builder builder = Settings.builder(setup.seed(), setup.form(), setup.mode());
+        Settings settings = (setup.evicts() ? builder.evicting() : builder).build();
+        List<String> directives = new ArrayList<>(setup.directives());
+        List<String> options = settings.directives();
+        for (int i = 0; i < options.size(); i += 2) {
+            directives.add(options.get(i).substring("--".length()) + " " + options.get(i + 1));
+        }
+        SimulatedCluster cluster =
+                new SimulatedCluster(simulation, setup.form(), setup.mode(), setup.nodes(), directives);
+        cluster.machines().forEach(machine -> machine.hooks(hooks).start());
+        try (ClusterChecks checks = ClusterChecks.start(cluster, simulation.runtime(), settings)) {
+            FaultInjector injector = new FaultInjector(simulation, cluster, checks.faults(), random.split());
+            for (int round = 0;
+                    round < ROUNDS && failures.isEmpty() && checks.violations().isEmpty();
+                    round++) {
+                playRound(injector, checks);
+                readCounters(checks.view());
+            }
+            checks.finish();
+            failures.addAll(checks.violations());
+        }
+        boolean neverMerges = setup.form() != Form.SHARDED || setup.mode() == Mode.RAFT;
+        cluster.machines().forEach(machine -> failures.addAll(BackupCheck.flawsOn(machine, neverMerges)));
+    }
+
+    private void readCounters(ClusterView cluster) {
+        for (int place : cluster.members()) {
+            cluster.ask(place, "INFO", "everything")
+                    .asText()
+                    .lines()
+                    .forEach(line -> note(path -> path.isInInfo(line)));
+        }
+    }
+
+    private void note(Predicate<RarePath> hasRun) {
+        Stream.of(RarePath.values()).filter(hasRun).forEach(reached::add);
+    }
+
+    private void playRound(FaultInjector injector, ClusterChecks checks) {
+        List<Worker> tasks = new ArrayList<>();
+        for (int count = random.nextInt(1, MAX_OVERLAPPING + 1); count > 0; count--) {
+            FaultKind kind = setup.faults().get(random.nextInt(setup.faults().size()));
+            Duration offset = Duration.ofMillis(random.nextInt(MAX_OFFSET_MS));
+            faults++;
+            tasks.add(simulation.runtime().spawn("fault", () -> {
+                simulation.sleep(offset);
+                injector.inject(kind);
+            }));
+        }
+        tasks.forEach(task -> task.awaitEnd(Waits.FOREVER));
+        if (checks.awaitWhole()) {
+            injector.healed();
+            simulation.timeline().note("the cluster is whole");
+            checks.check();
+        }
+        injector.endedByThemselves().forEach(each -> failures.add(each + " has ended by itself: " + each.exit()));
+    }
+}

@@ -1,0 +1,293 @@
+package dev.rondo.compat.simulation.scenario.replicated;
+
+import static dev.rondo.compat.simulation.scenario.Cluster.OK;
+import static dev.rondo.compat.simulation.scenario.Cluster.assertError;
+import static dev.rondo.compat.simulation.scenario.Cluster.isError;
+import static dev.rondo.compat.simulation.scenario.Cluster.words;
+import static dev.rondo.compat.testkit.resp.Reply.bulk;
+import static dev.rondo.compat.testkit.resp.Reply.integer;
+import static dev.rondo.compat.testkit.resp.Reply.status;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.checks.cluster.Port;
+import dev.rondo.compat.simulation.cluster.Machine;
+import dev.rondo.compat.simulation.network.Impairment;
+import dev.rondo.compat.simulation.scenario.Cluster;
+import dev.rondo.compat.simulation.scenario.Scenario;
+import dev.rondo.compat.simulation.scenario.replay.PlantedBugs;
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.runtime.Worker;
+import java.io.EOFException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What the clients of a replicated server meet when its primary changes or is out of reach. */
+class ChangeOfPrimaryTest {
+
+    private static final String PASSWORD = "s3cret";
+    private static final int SENTINEL_PORT = 26_379;
+    private static final int TIMEOUT_MS = 10_000;
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    private Cluster group;
+    private Machine primary;
+    private Machine replica;
+
+    private void start(Mode mode) {
+        group = PlantedBugs.start(scenario, Form.REPLICATED, mode, 3, "sentinel-port " + SENTINEL_PORT);
+        primary = group.primary();
+        replica = group.others(primary).get(0);
+    }
+
+    private RespConnection local(Machine node) {
+        RespConnection client = group.connect(node);
+        assertEquals(OK, client.command("RONDO", "LOCAL"));
+        return client;
+    }
+
+    private RespConnection sentinel(Machine node) {
+        return group.simulation().connect(node, SENTINEL_PORT, TIMEOUT_MS);
+    }
+
+    private static void assertHas(String part, Reply reply) {
+        String text = reply.items() == null ? reply.asText() : reply.toString();
+        assertTrue(text.contains(part), () -> "no " + part + " in " + reply);
+    }
+
+    private static void assertEndsWithoutReply(RespConnection client) {
+        client.timeoutMs(TIMEOUT_MS);
+        assertInstanceOf(
+                EOFException.class,
+                assertThrows(UncheckedIOException.class, client::read).getCause());
+    }
+
+    /** A blocked client and a subscriber. */
+    private List<RespConnection> waitersAt(Machine node) {
+        RespConnection blocked = group.connect(node);
+        String id = blocked.command("CLIENT", "ID").asText();
+        blocked.sendRaw("BRPOP jobs more-jobs 0\r\n");
+        RespConnection subscriber = group.connect(node);
+        group.eventually(
+                () -> subscriber.command("CLIENT", "LIST", "ID", id).asText().contains("flags=b"));
+        subscriber.command("SUBSCRIBE", "silence");
+        return List.of(blocked, subscriber);
+    }
+
+    /** Keeps 50 INCR on their way, until the connection ends. The result waits for that, and gives the last reply. */
+    private Supplier<Reply> count(Machine node, String key) {
+        RespConnection client = group.connect(node);
+        String request = "INCR " + key + "\r\n";
+        AtomicLong last = new AtomicLong();
+        client.sendRaw(request.repeat(50));
+        Worker counter = group.simulation().runtime().spawn("client", () -> {
+            try {
+                while (true) {
+                    client.sendRaw(request);
+                    assertEquals(integer(last.get() + 1), client.read());
+                    last.incrementAndGet();
+                }
+            } catch (UncheckedIOException e) {
+                assertInstanceOf(EOFException.class, e.getCause());
+            }
+        });
+        group.simulation().await(ofSeconds(1), ofMillis(1), () -> last.get() > 50);
+        return () -> {
+            assertTrue(counter.awaitEnd(ofSeconds(5).toNanos()), "the connection does not end");
+            return bulk(last.toString());
+        };
+    }
+
+    // ---- switches ----
+
+    @ParameterizedTest
+    @EnumSource
+    void inASwitchExactlyTheRequestsWithAReplyHaveRun(Mode mode) {
+        start(mode);
+        List<RespConnection> waiters = new ArrayList<>(waitersAt(primary));
+        waiters.addAll(waitersAt(replica));
+        RespConnection admin = local(primary);
+        Supplier<Reply> direct = count(primary, "direct");
+        Supplier<Reply> relayed = count(replica, "relayed");
+
+        assertEquals(OK, group.ask(replica, "FAILOVER"));
+
+        List<Reply> answered = List.of(direct.get(), relayed.get());
+        assertEquals(answered, group.ask(primary, "MGET", "direct", "relayed").asList());
+        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+        assertHas("role:slave", admin.command("INFO", "replication"));
+    }
+
+    @Test
+    void aRunningScriptPreventsASwitchAndUnreadRepliesDoNot() {
+        start(Mode.RAFT);
+        RespConnection admin = local(primary);
+        assertEquals(OK, admin.command(words("CONFIG SET shutdown-timeout 0 busy-reply-threshold 2000")));
+        admin.command("SETRANGE", "unread", "999999", "x");
+        RespConnection deaf = group.connect(primary);
+        deaf.sendRaw("GET unread\r\n".repeat(100));
+        deaf.read();
+        RespConnection runner = group.connect(replica);
+        runner.sendRaw("EVAL \"" + PlantedBugs.ENDLESS_LOOP + "\" 0\r\n");
+        group.sleep(ofMillis(100));
+
+        assertEquals(OK, admin.command("FAILOVER"));
+        group.eventually(() -> group.hasLogged(primary, "still runs"));
+        assertEquals(primary, group.primary());
+        group.eventually(ofSeconds(2), () -> admin.command("SCRIPT", "KILL").equals(OK));
+        assertError(".*killed", runner.read());
+
+        assertEquals(OK, admin.command("CONFIG", "SET", "shutdown-timeout", "10"));
+        assertEquals(OK, admin.command("FAILOVER"));
+        group.eventually(ofSeconds(5), () -> group.info(primary, "role").equals("slave"));
+    }
+
+    @Test
+    void sentinelsAnnounceASwitch() {
+        start(Mode.RAFT);
+        RespConnection subscriber = sentinel(primary);
+        subscriber.command("SUBSCRIBE", "+switch-master");
+        group.ask(primary, "PUBLISH", "+switch-master", "forged");
+
+        assertEquals(OK, sentinel(replica).command("SENTINEL", "FAILOVER", "mymaster"));
+
+        Reply event = subscriber.read();
+        group.awaitWhole();
+        String message =
+                ("mymaster " + primary.address() + " " + group.primary().address()).replace(':', ' ');
+        assertEquals(List.of("message", "+switch-master", message), event.asTexts());
+    }
+
+    // ---- faults ----
+
+    @Test
+    void bothNodesDropTheClientsOfABrokenLink() {
+        start(Mode.RAFT);
+        List<RespConnection> waiters = waitersAt(replica);
+
+        Runnable heal = group.simulation().impairBetween(List.of(replica), List.of(primary), Impairment.CUT);
+
+        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+        group.eventually(ofSeconds(10), () -> group.figure(primary, "blocked_clients") == 0);
+        RespConnection patient = group.connect(replica);
+        patient.sendRaw("SET after healing\r\n");
+        assertFalse(patient.hasMore(500));
+        heal.run();
+        assertEquals(OK, patient.read());
+        assertEquals(status("PONG"), patient.command("PING"));
+    }
+
+    @Test
+    void aClientThatComesDuringAnElectionWaitsForTheNewPrimary() {
+        start(Mode.RAFT);
+        List<RespConnection> waiters = waitersAt(replica);
+
+        primary.kill();
+
+        List<RespConnection> clients =
+                group.others().stream().map(group::connect).toList();
+        clients.forEach(client -> client.sendRaw("SET after election\r\n"));
+        for (RespConnection client : clients) {
+            assertTrue(client.hasMore(3000));
+            assertEquals(OK, client.read());
+        }
+        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+    }
+
+    @Test
+    void theNextPrimaryKnowsTheScriptsFromEval() {
+        start(Mode.RAFT);
+        String script = "return redis.call('INCR', 'b')";
+        String sha1 = group.route("EVAL", "return redis.sha1hex(ARGV[1])", "0", script)
+                .asText();
+        assertEquals(integer(1), group.route("INCR", "a"));
+        assertEquals(integer(1), group.route("EVAL", script, "0"));
+
+        primary.kill();
+
+        RespConnection client = group.connect(replica);
+        client.command("MULTI");
+        client.command("INCR", "a");
+        client.command("EVALSHA", sha1, "0");
+        assertEquals(List.of(integer(2), integer(2)), client.command("EXEC").asList());
+    }
+
+    @Test
+    void aScriptThatOutlastsItsPrimaryLeavesNoWrite() {
+        start(Mode.RAFT);
+        assertEquals(OK, group.route("CONFIG", "SET", "busy-reply-threshold", "50"));
+        assertEquals(OK, group.route("SET", "a", "1"));
+        RespConnection reader = group.connect(primary, Port.REPLICA);
+        String script = "redis.call('INCR', 'a') redis.call('INCR', 'b') " + PlantedBugs.ENDLESS_LOOP;
+        group.connect(primary).sendRaw("EVAL \"" + script + "\" 0\r\n");
+        group.eventually(() -> isError(reader.command("GET", "b"), "BUSY"));
+
+        Runnable heal = group.isolate(primary); // an orderly switch would wait for the script
+        group.eventually(() -> group.others(primary).stream()
+                .anyMatch(node -> group.info(node, "role").equals("master")));
+        heal.run();
+
+        assertEquals(integer(11), group.route(replica, "INCRBY", "a", "10"));
+        group.eventually(() -> reader.command("GET", "a").equals(bulk("11")));
+        assertTrue(reader.command("GET", "b").isNil());
+        assertEquals(1, group.figure(primary, "raft_checkpoints_loaded"));
+        group.awaitWhole();
+        group.assertEqualCopies();
+    }
+
+    @Test
+    void withoutAMajorityNobodyHangsAndShutdownStillWorks() {
+        start(Mode.RAFT);
+        List<RespConnection> waiters = new ArrayList<>(waitersAt(primary));
+        RespConnection subscriber = sentinel(primary);
+        subscriber.command("SUBSCRIBE", "+switch-master");
+        waiters.add(subscriber);
+        RespConnection admin = local(primary);
+        RespConnection reader = group.connect(primary, Port.REPLICA);
+
+        for (Machine node : group.others(primary)) {
+            Supplier<Reply> relayed = count(node, "through-" + node);
+            RespConnection client = group.connect(node);
+            client.sendRaw("SHUTDOWN\r\n");
+            assertEndsWithoutReply(client);
+            assertEquals(relayed.get(), reader.command("GET", "through-" + node));
+            group.eventually(() -> !node.isAlive());
+        }
+
+        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+        RespConnection sentinel = sentinel(primary);
+        assertTrue(sentinel.command(words("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"))
+                .isNil());
+        assertError("NOQUORUM 1 usable", sentinel.command("SENTINEL", "CKQUORUM", "mymaster"));
+        assertEquals(OK, admin.command("CONFIG", "SET", "primary-wait-timeout", "100"));
+        RespConnection client = group.connect(primary);
+        client.sendRaw("SELECT 1\r\nFLUSHDB\r\n");
+        assertError("LOADING No primary: this node does not reach a majority", client.read());
+        assertEndsWithoutReply(client);
+        assertHas("relay_refused_clients:1", admin.command("INFO", "replication"));
+
+        assertError("UNCONFIRMED The change was applied", admin.command("CONFIG", "SET", "requirepass", PASSWORD));
+        assertError("NOAUTH", group.ask(primary, "SHUTDOWN"));
+        RespConnection operator = group.connect(primary);
+        assertEquals(OK, operator.command("AUTH", PASSWORD));
+        operator.sendRaw("SHUTDOWN\r\n");
+        group.eventually(() -> !primary.isAlive());
+    }
+}

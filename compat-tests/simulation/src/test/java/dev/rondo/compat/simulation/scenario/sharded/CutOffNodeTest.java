@@ -1,0 +1,74 @@
+package dev.rondo.compat.simulation.scenario.sharded;
+
+import static dev.rondo.compat.simulation.scenario.Cluster.OK;
+import static dev.rondo.compat.simulation.scenario.Cluster.assertError;
+import static dev.rondo.compat.testkit.resp.Reply.bulk;
+import static dev.rondo.compat.testkit.resp.Reply.integer;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.simulation.cluster.Machine;
+import dev.rondo.compat.simulation.scenario.Cluster;
+import dev.rondo.compat.simulation.scenario.Scenario;
+import dev.rondo.compat.testkit.resp.Reply;
+import dev.rondo.compat.testkit.resp.RespConnection;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** One of three nodes in commit mode {@code replica} is cut off, and clients go on writing to it. */
+class CutOffNodeTest {
+
+    private static final List<String> ELEMENTS =
+            IntStream.range(0, 100).mapToObj(Integer::toString).toList();
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    @Test
+    void acknowledgedWritesSurviveWhatTheCutOffNodeHasRefused() {
+        Cluster cluster = scenario.sharded(Mode.REPLICA, 3);
+        Machine alone = cluster.node(0);
+        Machine other = cluster.node(1);
+        List<String> tags = List.of("{" + cluster.keyOf("", alone) + "}", "{" + cluster.keyOf("", other, alone) + "}");
+        tags.forEach(tag -> assertEquals(OK, cluster.route("SET", tag + "old", "kept")));
+
+        Runnable heal = cluster.isolate(alone);
+        cluster.eventually(
+                () -> cluster.figure(alone, "cluster_size") == 1 && cluster.figure(other, "cluster_size") == 2);
+        for (String tag : tags) {
+            ELEMENTS.forEach(
+                    each -> assertEquals(integer(Long.parseLong(each) + 1), cluster.route(other, "RPUSH", tag, each)));
+        }
+        assertError("NOREPLICAS", flushOwnSlots(cluster.connect(alone)));
+        for (String tag : tags) {
+            assertError("NOREPLICAS", cluster.ask(alone, "RPUSH", tag, "refused"));
+            assertError("NOREPLICAS", setBoth(cluster.connect(alone), tag + "a", tag + "b"));
+            assertEquals(OK, cluster.route(other, "SET", tag + "a", "acknowledged"));
+        }
+
+        heal.run();
+        cluster.awaitWhole();
+        for (String tag : tags) {
+            assertEquals(ELEMENTS, cluster.route("LRANGE", tag, "0", "-1").asTexts());
+            assertEquals(bulk("kept"), cluster.route("GET", tag + "old"));
+            assertEquals(bulk("acknowledged"), cluster.route("GET", tag + "a"));
+            assertTrue(cluster.route("GET", tag + "b").isNil(), "half of a transaction");
+        }
+    }
+
+    /** Without RONDO LOCAL, the flush would not begin, because the node reaches no owner of some slots. */
+    private static Reply flushOwnSlots(RespConnection client) {
+        client.command("RONDO", "LOCAL");
+        return client.command("FLUSHALL");
+    }
+
+    private static Reply setBoth(RespConnection client, String one, String other) {
+        client.command("MULTI");
+        client.command("SET", one, "refused");
+        client.command("SET", other, "refused");
+        return client.command("EXEC");
+    }
+}

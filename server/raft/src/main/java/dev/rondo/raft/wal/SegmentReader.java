@@ -31,6 +31,7 @@ final class SegmentReader implements Closeable {
     private int to;
     private long offset = SegmentHeader.BYTES; // of the next bytes in the file
 
+    private long lastWriteOffset; // where the write of the last frame has begun
     private int frameEnd;
     private int record;
     private int recordEnd;
@@ -98,6 +99,9 @@ final class SegmentReader implements Closeable {
         int end = from + FrameHeader.BYTES + length;
         if (frameHeader.checksum(buffer, from + FrameHeader.BYTES, end) != intAt(from + Integer.BYTES)) {
             return false;
+        }
+        if (FrameHeader.isFirst(intAt(from))) {
+            lastWriteOffset = offset;
         }
         frameEnd = end;
         recordEnd = from + FrameHeader.BYTES;
@@ -182,6 +186,18 @@ final class SegmentReader implements Closeable {
     /** Whether {@link #hasLaterWrite} has passed the remains of a write. The end of a file can have zeros. */
     boolean isTorn() {
         return isTorn;
+    }
+
+    /**
+     * Writes the last write again, up to an offset. After a failed fsync, Linux counts pages as clean that the disk
+     * lacks. They can still be read, and each later fsync succeeds without them. Ends the reading.
+     */
+    void repeatLastWrite(long endOffset) throws IOException {
+        for (long at = lastWriteOffset; at < endOffset; at += buffer.length) {
+            int length = (int) Math.min(buffer.length, endOffset - at);
+            file.read(at, buffer, 0, length);
+            file.write(at, buffer, 0, length);
+        }
     }
 
     /** Waits until the file is on disk. */

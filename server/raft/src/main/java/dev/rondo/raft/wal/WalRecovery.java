@@ -33,12 +33,14 @@ final class WalRecovery {
     private static final Logger log = LoggerFactory.getLogger(WalRecovery.class);
 
     private final WalFolder folder;
+    private final boolean mayWrite;
     private final WalIndex index = new WalIndex();
     private @Nullable SegmentHeader newest;
     private long end;
     private @Nullable String damage;
 
-    private WalRecovery(WalFolder folder) {
+    private WalRecovery(WalFolder folder, boolean mayWrite) {
+        this.mayWrite = mayWrite;
         this.folder = folder;
     }
 
@@ -48,7 +50,7 @@ final class WalRecovery {
      * @throws CorruptWalException if the WAL lacks data that was on disk once
      */
     static WalRecovery read(WalFolder folder) throws IOException {
-        WalRecovery recovery = new WalRecovery(folder);
+        WalRecovery recovery = new WalRecovery(folder, true);
         String unfinished = recovery.unfinishedSegment();
         if (unfinished != null) {
             folder.delete(unfinished);
@@ -60,7 +62,7 @@ final class WalRecovery {
 
     /** As {@link #read}, but deletes nothing. It stops at a damage, unless not even the groups are known by then. */
     static WalRecovery inspect(WalFolder folder) throws IOException {
-        WalRecovery recovery = new WalRecovery(folder);
+        WalRecovery recovery = new WalRecovery(folder, false);
         long[] starts = recovery.starts();
         try {
             recovery.readSegments(
@@ -143,6 +145,9 @@ final class WalRecovery {
             end = start + reader.offset();
             if (next == WalIndex.NONE) {
                 acceptTornEnd(reader, start);
+                if (mayWrite) {
+                    reader.repeatLastWrite(end - start);
+                }
                 reader.force(); // a killed process leaves records that are not on disk yet
             } else if (end != next) {
                 throw damaged(start, reader.offset(), "data is missing before " + Segment.fileName(next));

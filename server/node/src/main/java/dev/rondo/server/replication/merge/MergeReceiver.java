@@ -108,10 +108,17 @@ public final class MergeReceiver {
         refused.keySet().removeIf(sender -> sender.node.equals(gone));
     }
 
-    /** Whether the owners of the slot can store another value. A cache is usually a little above its limit. */
-    private static boolean hasRoom(Slot slot) {
+    /**
+     * Whether the owners of the slot can store another value. A cache is usually a little above its limit. A key that
+     * it must keep gets in even then, as it would from a client, and other keys are evicted for it.
+     */
+    private static boolean hasRoom(Slot slot, KeyState state) {
         MemoryUse memory = slot.memory();
-        return !memory.isFull() && !memory.isOverfull() && !memory.hasFullReplica(slot) && memory.mayGrowBy(0);
+        boolean displacesOthers = memory.mayEvict() && !isEvictable(slot, state);
+        return !memory.isFull()
+                && (!memory.isOverfull() || displacesOthers)
+                && !memory.hasFullReplica(slot)
+                && memory.mayGrowBy(0);
     }
 
     private static boolean isEvictable(Slot slot, KeyState state) {
@@ -131,7 +138,7 @@ public final class MergeReceiver {
             if (!state.isNewsTo(slot)) {
                 continue;
             }
-            boolean fits = state.value() == null || hasRoom(slot);
+            boolean fits = state.value() == null || hasRoom(slot, state);
             if (fits || isEvictable(slot, state)) {
                 KeyState taken = fits ? state : state.evicted();
                 taken.applyTo(slot);

@@ -3,6 +3,7 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -26,6 +27,7 @@ import java.util.stream.Collectors;
  * The ways around the {@link NodeRuntime}. Each would make a simulation hang, or differ from run to run. An exception
  * is code that no simulation runs (JGroups, TLS, the console, Unix sockets, REPLICAOF), or that only reports on the
  * JVM. The maximum heap and the number of processors are free to use, because the flags of the simulator fix them.
+ * SnapshotLoader waits through the runtime, but in a lambda.
  */
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainCode.class)
 class RuntimeRulesTest {
@@ -35,7 +37,8 @@ class RuntimeRulesTest {
             Pattern.compile("dev\\.rondo\\.(runtime\\.|server\\.cli\\.|server\\.[A-Z]).*");
 
     /**
-     * @param members matches {@code Owner.name(ParameterType,...)}, with the packages of the owner only
+     * @param members matches {@code Owner.name(ParameterType,...)}, with the package of the owner only. If the member
+     *     is not just referred to, "called" follows
      * @param exceptions the top-level classes that may break the rule
      */
     private record Rule(String instead, Pattern members, Set<String> exceptions) {
@@ -82,10 +85,12 @@ class RuntimeRulesTest {
                             "java.util.concurrent.TimeUnit.(sleep|timed)",
                             "java.util.concurrent.locks.(LockSupport.park|Condition|\\w+.tryLock\\(long)",
                             "java.util.concurrent.(CountDownLatch.await\\(\\)|Semaphore.acquire)",
+                            "java.util.concurrent.\\w+.(await\\w*|tryAcquire|poll|offer)\\(.*TimeUnit\\) called",
+                            "io.netty.[\\w.]+.await\\w*\\(long.* called",
                             "java.util.concurrent.\\w*Future.(get\\(|join)",
                             "java.util.concurrent.\\w*Blocking\\w+.(take|put)",
                             "io.netty.[\\w.]+(Future|Promise).(sync|await\\(\\)|awaitUninterruptibly\\(\\)|get\\()")
-                    .except("BusServerSocket BusSocket RestartingThreads SeedDiscovery UnixSocket"),
+                    .except("BusServerSocket BusSocket RestartingThreads SeedDiscovery SnapshotLoader UnixSocket"),
             Rule.use(
                             "the heap and the process of the runtime",
                             "java.lang.Runtime.(free|total)Memory",
@@ -149,7 +154,8 @@ class RuntimeRulesTest {
                         .matcher(use.getTargetOwner().getName() + "." + use.getName()
                                 + use.getTarget().getRawParameterTypes().stream()
                                         .map(JavaClass::getSimpleName)
-                                        .collect(Collectors.joining(",", "(", ")")))
+                                        .collect(Collectors.joining(",", "(", ")"))
+                                + (use instanceof JavaCall ? " called" : ""))
                         .matches())
                 .collect(Collectors.toList());
     }

@@ -30,6 +30,7 @@ final class SystemRuntime implements NodeRuntime {
     static final SystemRuntime INSTANCE = new SystemRuntime();
 
     private final SecureRandom secureRandom = new SecureRandom();
+    private final int processors = Runtime.getRuntime().availableProcessors();
     private final Heap heap = new JvmHeap();
     private final ProcessFacts process = new JvmProcess();
     private final ScheduledExecutorService timers = newScheduler("timers");
@@ -80,7 +81,7 @@ final class SystemRuntime implements NodeRuntime {
 
     @Override
     public int processors() {
-        return Runtime.getRuntime().availableProcessors();
+        return processors;
     }
 
     @Override
@@ -90,11 +91,7 @@ final class SystemRuntime implements NodeRuntime {
 
     @Override
     public Worker spawn(ThreadOptions thread, Runnable task) {
-        String failure = "The thread " + thread.name() + " has failed";
-        return start(thread, () -> {
-            Guard.run(log, failure, task);
-            return Agent.END;
-        });
+        return ThreadWorker.spawn(thread, task);
     }
 
     @Override

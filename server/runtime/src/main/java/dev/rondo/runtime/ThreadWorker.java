@@ -19,17 +19,30 @@ final class ThreadWorker implements Worker {
     private volatile boolean isWoken;
     private volatile boolean isParked;
 
-    private ThreadWorker(ThreadOptions options, Agent agent) {
+    private ThreadWorker(ThreadOptions options, Agent agent, boolean survivesFailures) {
         this.agent = agent;
-        this.thread = new Thread(null, this::run, options.name(), options.stackBytes());
+        this.thread =
+                new Thread(null, survivesFailures ? this::run : agent::step, options.name(), options.stackBytes());
         this.failure = "A step of the thread " + options.name() + " has failed";
         thread.setDaemon(options.isDaemon());
     }
 
     static Worker start(ThreadOptions options, Agent agent) {
-        ThreadWorker worker = new ThreadWorker(options, agent);
-        worker.thread.start();
-        return worker;
+        return new ThreadWorker(options, agent, true).begin();
+    }
+
+    /** A failure of the task goes to the JVM's handler, which may end the process. */
+    static Worker spawn(ThreadOptions options, Runnable task) {
+        Agent once = () -> {
+            task.run();
+            return Agent.END;
+        };
+        return new ThreadWorker(options, once, false).begin();
+    }
+
+    private Worker begin() {
+        thread.start();
+        return this;
     }
 
     private void run() {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
  */
 public interface Threads {
 
-    /** The number of threads that can run at once. */
+    /** The number of threads that can run at once. It never changes. */
     int processors();
 
     /** Runs the steps of an agent on a thread of its own, until a step returns {@link Agent#END}. */
@@ -29,7 +29,7 @@ public interface Threads {
         return start(ThreadOptions.named(name), agent);
     }
 
-    /** Runs one task on a new thread. */
+    /** Runs one task on a new thread. What it throws goes to the handler for uncaught exceptions. */
     Worker spawn(ThreadOptions thread, Runnable task);
 
     default Worker spawn(String name, Runnable task) {

@@ -57,6 +57,18 @@ class SystemRuntimeTest {
         assertEquals(2, steps.get());
     }
 
+    /** That handler ends a process whose heap is exhausted. */
+    @Test
+    void theFailureOfATaskReachesTheHandlerOfItsThread() throws Exception {
+        Error failure = new OutOfMemoryError("as the test wants");
+        CompletableFuture<Throwable> caught = new CompletableFuture<>();
+        runtime.spawn("task", () -> {
+            Thread.currentThread().setUncaughtExceptionHandler((thread, cause) -> caught.complete(cause));
+            throw failure;
+        });
+        assertEquals(failure, runtime.get(caught, PATIENCE_NS));
+    }
+
     @Test
     void anUninterruptibleWaitEndsAtItsTimeoutAndKeepsTheInterrupt() {
         Thread.currentThread().interrupt();

@@ -125,7 +125,7 @@ final class Checker {
             } else if (op.status == Op.Status.REFUSED) {
                 blame(log, What.REFUSED_BUT_DONE, "the append of " + op.number + " to " + log.key());
             } else if (op.isAcknowledged()) {
-                Integer before = newestOf.put(op.number % Worker.MAX_CLIENTS, at);
+                Integer before = newestOf.put(op.number % PlainClient.MAX_CLIENTS, at);
                 if (before != null && before > at) {
                     blame(log, What.OUT_OF_ORDER, op.number + " stands before what its client appended earlier");
                 }

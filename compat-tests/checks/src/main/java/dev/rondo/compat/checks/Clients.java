@@ -49,8 +49,8 @@ final class Clients {
             RecordingClient client = recording(port);
             return new Client(name, client::step, client::step, pace, client::close);
         }
-        Worker worker = worker(port, TIMEOUT_MS);
-        return new Client(name, worker::sow, worker::step, pace, worker::close);
+        PlainClient plain = plainClient(port, TIMEOUT_MS);
+        return new Client(name, plain::sow, plain::step, pace, plain::close);
     }
 
     RecordingClient recording(Port port) {
@@ -61,10 +61,10 @@ final class Clients {
         return new RecordingClient(numbers++, recording, history, random.split(), connection, forms);
     }
 
-    private Worker worker(Port port, int timeoutMs) {
+    private PlainClient plainClient(Port port, int timeoutMs) {
         CheckedClient connection = new CheckedClient(cluster, port, timeoutMs, random.split());
         int sown = settings.isLight() ? SOWN_IF_LIGHT : SOWN;
-        return new Worker(numbers++, connection, history, shared, random.split(), sown);
+        return new PlainClient(numbers++, connection, history, shared, random.split(), sown);
     }
 
     /** A register for each probe, in a range of slots of its own. */
@@ -85,10 +85,10 @@ final class Clients {
 
     /** A client that only writes to one register, so that the time without an accepted write is known precisely. */
     Client probe(KeyLog register) {
-        Worker worker = worker(Port.MAIN, settings.probing().timeoutMs());
-        Runnable write = () -> worker.writeRegister(register, false);
+        PlainClient plain = plainClient(Port.MAIN, settings.probing().timeoutMs());
+        Runnable write = () -> plain.writeRegister(register, false);
         long intervalNs = SECOND_NS / settings.probing().perSecond();
-        return new Client(register.key(), write, write, () -> intervalNs, worker::close);
+        return new Client(register.key(), write, write, () -> intervalNs, plain::close);
     }
 
     /** Their connections stay open for the last check. */

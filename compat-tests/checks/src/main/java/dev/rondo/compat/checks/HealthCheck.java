@@ -5,9 +5,12 @@ import dev.rondo.compat.checks.cluster.ClusterView;
 import dev.rondo.compat.checks.cluster.Form;
 import dev.rondo.compat.checks.cluster.Polling;
 import dev.rondo.compat.checks.cluster.Port;
+import dev.rondo.compat.checks.cluster.Request;
 import dev.rondo.compat.checks.fault.Effect;
 import dev.rondo.compat.checks.fault.Fault;
+import dev.rondo.compat.checks.fault.FaultKind;
 import dev.rondo.compat.checks.fault.Faults;
+import dev.rondo.compat.testkit.SlotOwners;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.UncheckedIOException;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code /ready} does not go on saying yes while the node serves no client.
+ *   <li>It does not go on saying no while the node serves, unless the node's disk, clock or links are faulty.
  *   <li>{@code /safe} does not go on saying yes while so many nodes are down that a slot can't lose another one.
  *   <li>In a whole cluster, both say yes, and so does {@code /live}.
  * </ul>
@@ -36,10 +41,16 @@ final class HealthCheck {
     static final Duration INTERVAL = Duration.ofMillis(500);
 
     private static final Duration MAX_FALSELY_READY = Duration.ofSeconds(10);
+    private static final Duration MAX_FALSELY_UNREADY = Duration.ofSeconds(1);
     private static final Duration MAX_FALSELY_SAFE = Duration.ofSeconds(2);
     private static final int MIN_WRONG_ANSWERS = 3;
     /** Longer than a request waits for an election. */
     private static final int TIMEOUT_MS = 3000;
+
+    private static final int READ_TIMEOUT_MS = 300;
+    private static final int UNAVAILABLE = 503;
+    private static final String KEY = "health";
+    private static final int MAX_KEYS_TRIED = 100;
 
     private static final int MIN_SAFE_NODES = 3;
     /** Reasons that depend on sizes and zones, of which the checks know nothing. */
@@ -51,6 +62,7 @@ final class HealthCheck {
     private final boolean hasReplicas;
     private final SplittableRandom random;
     private final Series falselyReady = new Series(MAX_FALSELY_READY);
+    private final Series falselyUnready = new Series(MAX_FALSELY_UNREADY);
     private final Series falselySafe = new Series(MAX_FALSELY_SAFE);
     private final Set<String> lies = new LinkedHashSet<>();
     private int node;
@@ -86,10 +98,14 @@ final class HealthCheck {
     /** Asks one node. Stays with it for as long as its answers are wrong. */
     void step() {
         List<Integer> members = cluster.members();
-        if (falselyReady.length == 0 && falselySafe.length == 0 && !members.isEmpty()) {
+        if (falselyReady.length == 0 && falselyUnready.length == 0 && falselySafe.length == 0 && !members.isEmpty()) {
             node = members.get(random.nextInt(members.size()));
         }
-        if (falselyReady.add(isFalselyReady(), nowNs())) {
+        Page ready = cluster.get(node, "/ready");
+        if (falselyUnready.add(ready.status() == UNAVAILABLE && isFalselyUnready(), nowNs())) {
+            lies.add("node " + node + " serves, but for " + MAX_FALSELY_UNREADY + " its /ready says: " + ready.body());
+        }
+        if (falselyReady.add(ready.isOk() && isFalselyReady(), nowNs())) {
             lies.add("/ready of node " + node + " says yes for " + MAX_FALSELY_READY + ", but the node serves nobody");
         }
         List<Integer> down = down();
@@ -102,18 +118,54 @@ final class HealthCheck {
     /** A slow link or disk can delay a read for any time, although the node serves. */
     private boolean isFalselyReady() {
         long fromNs = nowNs();
-        return cluster.get(node, "/ready").isOk()
-                && !serves()
+        return !serves()
                 && cluster.get(node, "/ready").isOk()
                 && faults.unrepaired().stream()
                         .filter(fault -> fault.effect() == Effect.LAG || fault.effect() == Effect.DISK)
                         .noneMatch(fault -> fault.isInForce(fromNs, nowNs()));
     }
 
+    private boolean isFalselyUnready() {
+        return faults.unrepaired().stream().noneMatch(this::isReasonToBeUnready)
+                && answersAnyRead()
+                && cluster.get(node, "/ready").status() == UNAVAILABLE;
+    }
+
+    /** A former primary that reaches no majority can't tell a cut link from one that loses large messages. */
+    private boolean isReasonToBeUnready(Fault fault) {
+        return switch (fault.effect()) {
+            case STOP, DISK, LAG -> true;
+            case PARTIAL_SPLIT -> settings.form() == Form.REPLICATED;
+            case NONE -> fault.kind() == FaultKind.CLOCK_JUMP;
+            case CRASH, FREEZE, SPLIT -> false;
+        };
+    }
+
+    private boolean answersAnyRead() {
+        try (RespConnection connection = cluster.connect(node, Port.MAIN, READ_TIMEOUT_MS)) {
+            return !connection.command("EXISTS", keyOfNode(connection)).isError();
+        } catch (UncheckedIOException | IllegalStateException e) {
+            return false;
+        }
+    }
+
+    /** A key that the node says it serves, if there is one among a few. */
+    private String keyOfNode(RespConnection connection) {
+        if (settings.form() != Form.SHARDED) {
+            return KEY;
+        }
+        List<List<Integer>> owners = SlotOwners.ask(connection, cluster::placeOf);
+        return IntStream.range(0, MAX_KEYS_TRIED)
+                .mapToObj(number -> KEY + number)
+                .filter(key -> owners.get(Request.slotOf(key)).indexOf(node) == 0)
+                .findFirst()
+                .orElse(KEY);
+    }
+
     /** A node of a sharded cluster also serves if it redirects, or if only this slot is down. */
     private boolean serves() {
         try (RespConnection connection = cluster.connect(node, Port.MAIN, TIMEOUT_MS)) {
-            Reply reply = connection.command("EXISTS", "health");
+            Reply reply = connection.command("EXISTS", KEY);
             return !reply.isError()
                     || settings.form() == Form.SHARDED && !reply.asText().startsWith("LOADING");
         } catch (UncheckedIOException e) {
@@ -171,6 +223,7 @@ final class HealthCheck {
         List<String> found = new ArrayList<>(lies);
         lies.clear();
         falselyReady.length = 0;
+        falselyUnready.length = 0;
         falselySafe.length = 0;
         if (faults.unrepaired().isEmpty()) {
             String no = new Polling(cluster.runtime(), INTERVAL).awaitNone(this::anyNo, settings.copyPatience());

@@ -175,7 +175,7 @@ final class RecordingClient implements AutoCloseable {
     // ---- requests ----
 
     private long newValue() {
-        return ++sequence * Worker.MAX_CLIENTS + number;
+        return ++sequence * PlainClient.MAX_CLIENTS + number;
     }
 
     /**

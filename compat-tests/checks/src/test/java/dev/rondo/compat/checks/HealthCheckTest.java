@@ -107,6 +107,19 @@ class HealthCheckTest {
     }
 
     @Test
+    void aNodeThatServesMayBeUnreadyOnlyWithAReason() {
+        objections.put("/ready", "The node knows no primary.");
+        watch(3);
+        objections.clear();
+        assertFinds("knows no primary");
+
+        faults.begin(FaultKind.FULL_DISK, List.of(2));
+        objections.put("/ready", "The disk is full.");
+        watch(3);
+        assertEquals(List.of(), health.check());
+    }
+
+    @Test
     void aGroupOfThreeIsNotSafeWhileANodeIsDown() {
         faults.begin(FaultKind.KILL, List.of(2));
         members = List.of(0, 1);

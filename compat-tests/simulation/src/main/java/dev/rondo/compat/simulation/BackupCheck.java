@@ -2,6 +2,7 @@ package dev.rondo.compat.simulation;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.rondo.compat.checks.PlainClient;
 import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.disk.SimulatedDisk;
 import dev.rondo.server.backup.store.BackupManifest;
@@ -53,7 +54,7 @@ final class BackupCheck {
         RdbFileReader.Visitor visitor = (key, value, expireAtMs) -> values.put(new String(key, ISO_8859_1), value);
         backup.read(AllTypes.TYPES, visitor, Progress.NONE);
         return values.keySet().stream()
-                .filter(key -> key.matches("\\{pair:.*}:[ab]"))
+                .filter(key -> key.startsWith(PlainClient.PAIR_PREFIX) && key.matches(".*:[ab]"))
                 .map(key -> key.substring(0, key.length() - 1))
                 .filter(pair -> !Objects.deepEquals(values.get(pair + "a"), values.get(pair + "b")))
                 .toList();

@@ -18,13 +18,13 @@ import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Causes one fault at a time for each of its callers, and repairs it. The faults of several callers overlap. */
 final class FaultInjector {
@@ -51,6 +51,7 @@ final class FaultInjector {
     private static final long SHORTEST_MS = 30;
     private static final long LONGEST_MS = 12_000;
     private static final long LONGEST_CLOCK_JUMP_MS = 60_000;
+    private static final long LONGEST_RECOVERY_MS = 3_000;
     private static final long LONGEST_DELAY_MS = 1_500;
 
     /** Longer than leave-timeout and shutdown-timeout together. */
@@ -68,16 +69,24 @@ final class FaultInjector {
     private final Set<Machine> gone = new LinkedHashSet<>();
 
     private boolean hasLostDisk;
+    /** Gets half of all faults. Many bugs need several faults of one node, or of the primary. */
+    private Machine favourite;
 
     FaultInjector(Simulation simulation, SimulatedCluster cluster, Faults faults, SplittableRandom random) {
         this.simulation = simulation;
         this.cluster = cluster;
         this.faults = faults;
         this.random = random;
+        this.favourite = cluster.machines().get(0);
     }
 
-    /** Must be called when the cluster is whole. Until then, it can bear no second lost disk. */
-    void healed() {
+    /**
+     * Must be called when the cluster is whole. Until then, it can bear no second lost disk.
+     *
+     * @param primary of any slot
+     */
+    void healed(Machine primary) {
+        favourite = primary;
         hasLostDisk = false;
     }
 
@@ -94,8 +103,8 @@ final class FaultInjector {
         List<Machine> one = all.subList(0, 1);
         List<Machine> rest = all.subList(1, all.size());
         switch (kind) {
-            case KILL -> crash(kind, someFree(), Machine::kill);
-            case POWER_CUT -> crash(kind, someFree(), Machine::cutPower);
+            case KILL -> crashAgainAndAgain(kind, Machine::kill);
+            case POWER_CUT -> crashAgainAndAgain(kind, Machine::cutPower);
             case LOST_DISK -> loseDisk();
             case STOP -> stop(oneFree());
             case PAUSE -> pause(oneFree());
@@ -118,7 +127,13 @@ final class FaultInjector {
                                 rest.subList(0, rest.size() / 2),
                                 rest.subList(rest.size() / 2, rest.size()),
                                 Impairment.CUT));
-            case RING -> hold(kind, all, this::cutToRing);
+            case RING -> {
+                if (all.size() > MIN_NODES) { // three nodes in a ring all reach each other
+                    hold(kind, all, this::cutToRing);
+                } else {
+                    inject(FaultKind.BRIDGE);
+                }
+            }
             case SLOW_LINK -> slowLinks(all.subList(0, random.nextInt(2, all.size() + 1)));
             case LARGE_PACKETS_LOST -> loseLargePackets(all.subList(0, random.nextInt(2, all.size() + 1)));
             default -> throw new IllegalArgumentException(kind + " is a combination of other faults");
@@ -134,11 +149,18 @@ final class FaultInjector {
     private List<Machine> shuffled(List<Machine> machines) {
         List<Machine> order = new ArrayList<>(machines);
         Collections.shuffle(order, new Random(random.nextLong()));
+        if (order.contains(favourite) && random.nextBoolean()) {
+            Collections.swap(order, 0, order.indexOf(favourite));
+        }
         return order;
     }
 
     private List<Machine> take(int most) {
-        List<Machine> victims = shuffled(members()).stream()
+        return take(shuffled(members()).stream(), most);
+    }
+
+    private List<Machine> take(Stream<Machine> candidates, int most) {
+        List<Machine> victims = candidates
                 .filter(each -> each.isAlive() && !taken.contains(each))
                 .limit(most)
                 .toList();
@@ -177,7 +199,7 @@ final class FaultInjector {
     }
 
     private static String words(FaultKind kind, List<Machine> victims) {
-        return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " " + victims;
+        return kind.words() + " " + victims;
     }
 
     /** @param cause returns what repairs the fault */
@@ -196,6 +218,16 @@ final class FaultInjector {
     }
 
     // ---- processes ----
+
+    /** A further crash hits the recovery from the one before. */
+    private void crashAgainAndAgain(FaultKind kind, Consumer<Machine> how) {
+        List<Machine> victims = someFree();
+        crash(kind, victims, how);
+        while (!victims.isEmpty() && random.nextInt(3) == 0) {
+            simulation.sleep(Duration.ofMillis(drawMs(1, LONGEST_RECOVERY_MS)));
+            crash(kind, take(victims.stream(), victims.size()), how);
+        }
+    }
 
     private void crash(FaultKind kind, List<Machine> victims, Consumer<Machine> how) {
         hold(kind, victims, any -> {

@@ -6,6 +6,7 @@ import dev.rondo.compat.checks.cluster.ClusterView;
 import dev.rondo.compat.checks.cluster.Form;
 import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.checks.fault.FaultKind;
+import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.cluster.SimulatedCluster;
 import dev.rondo.compat.simulation.cluster.Simulation;
 import dev.rondo.compat.simulation.kernel.SimulationFailure;
@@ -34,6 +35,9 @@ final class SeedRun {
     record Result(List<String> failures, long trace, Duration virtualTime, int faults, Set<RarePath> reached) {}
 
     private static final int ROUNDS = 3;
+    /** One of so many runs ends with a round of FLUSHALL. */
+    private static final int FLUSH_ODDS = 5;
+
     private static final int MAX_OVERLAPPING = 3;
     private static final int MAX_OFFSET_MS = 4_000;
 
@@ -82,27 +86,55 @@ final class SeedRun {
     private void run(TestHooks hooks) {
         Settings.Builder builder = Settings.builder(setup.seed(), setup.form(), setup.mode());
         Settings settings = (setup.evicts() ? builder.evicting() : builder).build();
+        SimulatedCluster cluster =
+                new SimulatedCluster(simulation, setup.form(), setup.mode(), setup.nodes(), directives(settings));
+        cluster.hooks(hooks);
+        cluster.machines().forEach(Machine::start);
+        try (ClusterChecks checks = ClusterChecks.start(cluster, simulation.runtime(), settings)) {
+            FaultInjector injector = new FaultInjector(simulation, cluster, checks.faults(), random.split());
+            injector.healed(anyPrimary(cluster, checks));
+            playRounds(ROUNDS, cluster, injector, checks);
+            if (isClean(checks) && random.nextInt(FLUSH_ODDS) == 0) {
+                simulation.timeline().note("from now on, the only client is the one that sends FLUSHALL");
+                checks.startFlushes();
+                playRounds(1, cluster, injector, checks);
+            }
+            failures.addAll(checks.violations());
+        }
+        boolean neverMerges = setup.form() != Form.SHARDED || setup.mode() == Mode.RAFT;
+        cluster.machines().forEach(machine -> failures.addAll(BackupCheck.flawsOn(machine, neverMerges)));
+    }
+
+    private List<String> directives(Settings settings) {
         List<String> directives = new ArrayList<>(setup.directives());
         List<String> options = settings.directives();
         for (int i = 0; i < options.size(); i += 2) {
             directives.add(options.get(i).substring("--".length()) + " " + options.get(i + 1));
         }
-        SimulatedCluster cluster =
-                new SimulatedCluster(simulation, setup.form(), setup.mode(), setup.nodes(), directives);
-        cluster.machines().forEach(machine -> machine.hooks(hooks).start());
-        try (ClusterChecks checks = ClusterChecks.start(cluster, simulation.runtime(), settings)) {
-            FaultInjector injector = new FaultInjector(simulation, cluster, checks.faults(), random.split());
-            for (int round = 0;
-                    round < ROUNDS && failures.isEmpty() && checks.violations().isEmpty();
-                    round++) {
-                playRound(injector, checks);
-                readCounters(checks.view());
+        return directives;
+    }
+
+    private boolean isClean(ClusterChecks checks) {
+        return failures.isEmpty() && checks.violations().isEmpty();
+    }
+
+    private Machine anyPrimary(SimulatedCluster cluster, ClusterChecks checks) {
+        List<List<Integer>> owners = checks.view().owners();
+        return cluster.machines().get(owners.get(random.nextInt(owners.size())).get(0));
+    }
+
+    private void playRounds(int rounds, SimulatedCluster cluster, FaultInjector injector, ClusterChecks checks) {
+        for (int round = 0; round < rounds && isClean(checks); round++) {
+            causeFaults(injector);
+            if (checks.awaitWhole()) {
+                injector.healed(anyPrimary(cluster, checks));
+                simulation.timeline().note("the cluster is whole");
+                checks.check();
             }
-            checks.finish();
-            failures.addAll(checks.violations());
+            injector.endedByThemselves().forEach(each -> failures.add(each + " has ended by itself: " + each.exit()));
+            readCounters(checks.view());
         }
-        boolean neverMerges = setup.form() != Form.SHARDED || setup.mode() == Mode.RAFT;
-        cluster.machines().forEach(machine -> failures.addAll(BackupCheck.flawsOn(machine, neverMerges)));
+        checks.finish();
     }
 
     private void readCounters(ClusterView cluster) {
@@ -118,7 +150,7 @@ final class SeedRun {
         Stream.of(RarePath.values()).filter(hasRun).forEach(reached::add);
     }
 
-    private void playRound(FaultInjector injector, ClusterChecks checks) {
+    private void causeFaults(FaultInjector injector) {
         List<Worker> tasks = new ArrayList<>();
         for (int count = random.nextInt(1, MAX_OVERLAPPING + 1); count > 0; count--) {
             FaultKind kind = setup.faults().get(random.nextInt(setup.faults().size()));
@@ -130,11 +162,5 @@ final class SeedRun {
             }));
         }
         tasks.forEach(task -> task.awaitEnd(Waits.FOREVER));
-        if (checks.awaitWhole()) {
-            injector.healed();
-            simulation.timeline().note("the cluster is whole");
-            checks.check();
-        }
-        injector.endedByThemselves().forEach(each -> failures.add(each + " has ended by itself: " + each.exit()));
     }
 }

@@ -83,7 +83,8 @@ record Setup(
         if (hasAof) {
             directives.add("appendonly yes");
             directives.add("appendfsync " + oneOf(random, "always", "everysec"));
-            directives.add("auto-aof-rewrite-min-size " + oneOf(random, "32kb", "64mb"));
+            directives.add("auto-aof-rewrite-min-size " + oneOf(random, "4kb", "32kb", "64mb"));
+            directives.add("rdb-key-save-delay " + oneOf(random, 0, 2_000)); // so that faults hit rewrites
         }
         if (form == Form.SHARDED) {
             directives.add("replicas " + random.nextInt(1, 3));

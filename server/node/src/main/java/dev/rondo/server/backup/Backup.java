@@ -28,6 +28,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -52,9 +53,6 @@ public final class Backup {
     /** A stream can take longer than the patience. So many rounds with only broken streams renew it. */
     private static final int MAX_BROKEN_ROUNDS = 3;
 
-    /** So many nodes are read at once. */
-    private static final int MAX_THREADS = 1024;
-
     /** Slots of one node. {@code keys} is 0 until they are taken. */
     private record NodeSlots(SnapshotLink link, BitSet slots, long keys) {}
 
@@ -67,7 +65,7 @@ public final class Backup {
     private final BackupStore store;
     private final String folder;
     private final Progress progress;
-    private final ExecutorService threads;
+
     private final Queue<Part> parts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger files = new AtomicInteger();
     private final AtomicLong keysDone = new AtomicLong();
@@ -78,7 +76,7 @@ public final class Backup {
     /** @param name of the new folder in the store */
     public Backup(NodeRuntime runtime, ClusterLinks links, BackupStore store, String name, Progress progress) {
         this.runtime = runtime;
-        this.threads = runtime.newExecutor("backup-part", MAX_THREADS);
+
         this.links = links;
         this.store = store;
         this.folder = name + "/";
@@ -103,9 +101,9 @@ public final class Backup {
             }
             return new StoredBackup(store, folder, manifest);
         } catch (IOException | InterruptedException | RuntimeException e) {
-            threads.shutdownNow();
+
             try {
-                runtime.await(threads::awaitTermination, TimeUnit.MILLISECONDS.toNanos(RespLink.TIMEOUT_MS));
+
                 discardParts();
                 store.delete(folder);
             } catch (IOException second) {
@@ -113,7 +111,7 @@ public final class Backup {
             }
             throw e;
         } finally {
-            threads.shutdown();
+
             links.close();
         }
     }
@@ -229,10 +227,21 @@ public final class Backup {
      * Runs a task for all sources side by side, unless the round is lost. Returns the results of the available nodes.
      */
     private <T> List<T> onAll(List<NodeSlots> sources, Task<T> task) throws IOException, InterruptedException {
-        List<T> results = new ArrayList<>();
-        if (isRoundLost) {
-            return results;
+        if (isRoundLost || sources.isEmpty()) {
+            return List.of();
         }
+        ExecutorService threads = runtime.newExecutor("backup-part", sources.size());
+        try {
+            return onAll(sources, task, threads);
+        } finally {
+            threads.shutdownNow(); // tasks still run only after an interrupt
+            runtime.awaitUninterruptibly(threads::awaitTermination, TimeUnit.MILLISECONDS.toNanos(RespLink.TIMEOUT_MS));
+        }
+    }
+
+    private <T> List<T> onAll(List<NodeSlots> sources, Task<T> task, Executor threads)
+            throws IOException, InterruptedException {
+        List<T> results = new ArrayList<>();
         BlockingQueue<Future<T>> ended = new LinkedBlockingQueue<>();
         CompletionService<T> running = new ExecutorCompletionService<>(threads, ended);
         sources.forEach(source -> running.submit(() -> task.run(source)));

@@ -412,10 +412,10 @@ public final class Config {
     public static final Directive<Long> NODE_TIMEOUT_MS = add(live("cluster-node-timeout", 15_000L, count(0)));
     /**
      * Milliseconds without a word from a Raft leader before an election begins, at the least. The most is twice as
-     * long. If the leader's process has ended, it takes a third of this time.
+     * long. If the leader's process has ended, both are divided by three.
      */
     public static final Directive<Integer> ELECTION_TIMEOUT_MS =
-            add(atStart("election-timeout", 1000, integer(300, 60_000)));
+            add(atStart("election-timeout", 1000, integer(300, 10_000)));
     /** The rack or zone. A slot's owners are in different zones if possible. */
     public static final Directive<String> ZONE =
             add(ofNode("zone", "", string()).alias("availability-zone"));

@@ -99,13 +99,7 @@ final class FormerSlotForwarder implements FormerSlotDetour {
         if (isScan) {
             new ScanRequest(session, arguments, slots, onReply).start(cursor);
         } else {
-            new AllSlotsRequest(
-                            session,
-                            router,
-                            arguments,
-                            slots,
-                            ReplyAggregator.of(spec, session.runtime().random()),
-                            onReply)
+            new AllSlotsRequest(session, router, arguments, slots, ReplyAggregator.of(spec, session.runtime()), onReply)
                     .start();
         }
     }

@@ -461,7 +461,7 @@ final class GatewayHandler implements RequestHandler {
     }
 
     private void broadcast(ProxySession session, CommandSpec spec, Route route, byte[][] arguments, ReplyWriter reply) {
-        ReplyAggregator aggregator = ReplyAggregator.of(spec, session.runtime().random());
+        ReplyAggregator aggregator = ReplyAggregator.of(spec, session.runtime());
         Consumer<byte[]> onReply = reserveReply(session.client(), spec, arguments, reply);
         if (route == Route.ALL_SLOTS) {
             new AllSlotsRequest(session, router, arguments, ALL_SLOTS, aggregator, onReply).start();

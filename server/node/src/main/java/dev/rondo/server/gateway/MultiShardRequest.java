@@ -63,7 +63,7 @@ record MultiShardRequest(List<Part> parts, ReplyAggregator aggregator) {
             System.arraycopy(arguments, arguments.length - options, command, command.length - options, options);
             parts.add(new Part(slot, command, keys));
         });
-        return new MultiShardRequest(parts, ReplyAggregator.of(spec, runtime.random()));
+        return new MultiShardRequest(parts, ReplyAggregator.of(spec, runtime));
     }
 
     /** The reply to the whole command. */

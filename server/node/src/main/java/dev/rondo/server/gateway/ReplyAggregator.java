@@ -1,5 +1,6 @@
 package dev.rondo.server.gateway;
 
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
@@ -27,8 +28,9 @@ record ReplyAggregator(ResponsePolicy policy, boolean isWrite, RandomGenerator r
     private static final byte[] NOT_BUSY = ForwardedRequest.error(Errors.NOT_BUSY);
     private static final byte[] NO_SUCH_CLIENT = ForwardedRequest.error(Errors.NO_SUCH_CLIENT);
 
-    static ReplyAggregator of(CommandSpec spec, RandomGenerator random) {
-        return new ReplyAggregator(spec.routing().response(), spec.is(Flag.WRITE), random);
+    static ReplyAggregator of(CommandSpec spec, NodeRuntime runtime) {
+        return new ReplyAggregator(spec.routing().response(), spec.is(Flag.WRITE), () -> runtime.random()
+                .nextLong());
     }
 
     /** Whether the parts change keys or the state of nodes. */

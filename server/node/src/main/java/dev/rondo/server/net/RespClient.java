@@ -129,7 +129,10 @@ public final class RespClient implements AutoCloseable {
         if (opening.cause() instanceof UnknownHostException) {
             throw new UnknownHostException(failure + "no such host");
         }
-        throw new ConnectException(failure + opening.cause().getMessage());
+        // Netty's native transport names its system call first.
+        String reason =
+                String.valueOf(opening.cause().getMessage()).replaceFirst("^\\w+\\(\\.\\.\\) failed[^:]*: ", "");
+        throw new ConnectException(failure + reason);
     }
 
     /** Connects through a channel that somebody else opens, such as the transport between nodes. */

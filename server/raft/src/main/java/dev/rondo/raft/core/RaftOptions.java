@@ -17,7 +17,7 @@ public record RaftOptions(
         Acknowledgement acknowledgement,
         int recoveryTicks) {
 
-    private static final int MIN_STALLED_HEARTBEATS = 10;
+    private static final int STALLED_HEARTBEATS = 10;
 
     public static final RaftOptions DEFAULT = new RaftOptions(20, 2, 256 * 1024, 16);
 
@@ -47,19 +47,19 @@ public record RaftOptions(
                 newRecoveryTicks);
     }
 
-    /** See {@link Flow#STALLED}. */
+    /** See {@link Flow#STALLED}. It limits what a failover can cost, so it does not grow with the election timeout. */
     int stalledTicks() {
-        return Math.max(electionTicks, MIN_STALLED_HEARTBEATS * heartbeatTicks);
+        return STALLED_HEARTBEATS * heartbeatTicks;
     }
 
     /** See {@link Flow#BLOCKED}. The network needs a part of this time to replace a silent connection. */
     public int blockedTicks() {
-        return 4 * stalledTicks();
+        return 4 * Math.max(electionTicks, stalledTicks());
     }
 
     /** A member on {@link Probation} leaves the others this time to elect a leader. */
     int abstainTicks() {
-        return 4 * stalledTicks();
+        return 4 * Math.max(electionTicks, stalledTicks());
     }
 
     /** A follower is in sync if it has all that the leader had so many ticks ago. */

@@ -10,13 +10,16 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Effects within the fixed limits can still be too large for the heaps that must copy them. */
+@Tag("alone") // its nodes collect garbage all the time, and lose their primary if they must share the processors
 class EffectsOnSmallHeapsIT {
     private static final List<String> SERVER = RondoNodes.commandLineWithoutC2("128m");
 
@@ -59,6 +62,8 @@ class EffectsOnSmallHeapsIT {
             }
             client.timeoutMs(60_000);
             assertTrue(client.command("WAIT", "1", "0").asLong() >= 1);
+        } catch (UncheckedIOException e) {
+            throw new AssertionError(all.stream().map(ServerProcess::tail).collect(Collectors.joining("\n")), e);
         }
         for (ServerProcess node : all) {
             assertTrue(node.isAlive(), node::tail);

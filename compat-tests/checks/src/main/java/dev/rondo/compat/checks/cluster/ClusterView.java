@@ -44,7 +44,7 @@ public final class ClusterView {
         return cluster.members();
     }
 
-    int placeOf(String address) {
+    public int placeOf(String address) {
         return cluster.placeOf(address);
     }
 

@@ -58,11 +58,11 @@ public final class Machine {
      */
     public record Exit(int code, String reason) {}
 
-    Machine(Simulation simulation, String name) {
+    Machine(Simulation simulation, int number) {
         this.simulation = simulation;
         this.scheduler = simulation.scheduler();
-        this.name = name;
-        this.host = simulation.network().newHost();
+        this.name = "node-" + number;
+        this.host = simulation.network().newHost(number);
         this.disk = new SimulatedDisk(scheduler.random().split());
         configure("bind " + host.name(), "port " + PORT, "dir " + FOLDER);
     }

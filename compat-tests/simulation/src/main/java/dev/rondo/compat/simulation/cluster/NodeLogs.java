@@ -33,6 +33,13 @@ final class NodeLogs extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final Pattern FAILED_REPLAY =
             Pattern.compile("needs a repair|of its primary fails here|of the append-only log fails|replica differs");
 
+    private static final List<Class<?>> EXPECTED = List.of(
+            IOException.class,
+            InterruptedException.class,
+            TimeoutException.class,
+            RejectedExecutionException.class,
+            CancellationException.class);
+
     private final Map<Scheduler, Capture> captures = new ConcurrentHashMap<>();
 
     /** The logs of one simulation. */
@@ -95,15 +102,11 @@ final class NodeLogs extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
     }
 
-    private static boolean isBug(@Nullable Throwable cause) {
-        if (cause == null) {
-            return false;
+    /** The innermost cause decides, because nodes wrap any failure into an IOException, and the reverse. */
+    private static boolean isBug(@Nullable Throwable failure) {
+        if (failure != null && failure.getCause() != null) {
+            return isBug(failure.getCause());
         }
-        boolean isExpected = cause instanceof IOException
-                || cause instanceof InterruptedException
-                || cause instanceof TimeoutException
-                || cause instanceof RejectedExecutionException
-                || cause instanceof CancellationException;
-        return !isExpected && (cause.getCause() == null || isBug(cause.getCause()));
+        return failure != null && EXPECTED.stream().noneMatch(kind -> kind.isInstance(failure));
     }
 }

@@ -6,6 +6,7 @@ import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.checks.cluster.Port;
 import dev.rondo.compat.simulation.network.BlockingSocket;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.server.bootstrap.TestHooks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -30,6 +31,7 @@ public final class SimulatedCluster implements ClusterUnderTest {
     private final Form form;
     private final List<String> directives;
     private final List<Machine> machines = new ArrayList<>();
+    private TestHooks hooks = TestHooks.NONE;
 
     /**
      * Creates the machines, and starts none of them.
@@ -63,10 +65,16 @@ public final class SimulatedCluster implements ClusterUnderTest {
 
     /** Adds a machine that will join those that run. It is not started. */
     public Machine addMachine() {
-        Machine machine = simulation.newMachine();
+        Machine machine = simulation.newMachine().hooks(hooks);
         configure(machine, machines.stream().filter(Machine::isAlive).toList());
         machines.add(machine);
         return machine;
+    }
+
+    /** Sets the hooks of all machines, also of later ones. */
+    public void hooks(TestHooks forAll) {
+        hooks = forAll;
+        machines.forEach(machine -> machine.hooks(forAll));
     }
 
     /** All that were ever added. */

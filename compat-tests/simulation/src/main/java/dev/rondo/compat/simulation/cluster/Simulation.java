@@ -31,6 +31,8 @@ public final class Simulation implements AutoCloseable {
 
     private static final Duration LOOK = Duration.ofMillis(20);
 
+    private static final int HOST_OF_CLIENTS = 50_000;
+
     private final Scheduler scheduler;
     private final Conditions conditions;
     private final Timeline timeline;
@@ -52,7 +54,7 @@ public final class Simulation implements AutoCloseable {
                 : (name, usual, least) -> usual;
         this.network = new Network(scheduler, conditions.maxLatencyNs(), conditions.socketBytes());
         this.groups = new Groups(network);
-        this.clients = network.newHost();
+        this.clients = network.newHost(HOST_OF_CLIENTS);
 
         scheduler.slowWakeUps(conditions.slowWakeUpsPerMillion());
     }
@@ -96,9 +98,9 @@ public final class Simulation implements AutoCloseable {
         return groups;
     }
 
-    /** Adds a machine on which nothing runs yet. The first is node-1, at 127.1.0.1. */
+    /** Adds a machine on which nothing runs yet. The first is node-0, at 127.1.0.0. */
     public Machine newMachine() {
-        Machine machine = new Machine(this, "node-" + (machines.size() + 1));
+        Machine machine = new Machine(this, machines.size());
         machines.add(machine);
         return machine;
     }

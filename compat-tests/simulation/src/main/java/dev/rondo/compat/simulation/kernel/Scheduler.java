@@ -92,10 +92,6 @@ public final class Scheduler implements AutoCloseable {
         trace = Long.rotateLeft(trace ^ value, 23) * 0x9E3779B97F4A7C15L;
     }
 
-    public long executedEvents() {
-        return executed;
-    }
-
     /** Lets some threads wait for up to 20 ms for a processor, as on a busy machine. */
     public void slowWakeUps(int perMillion) {
         slowWakeUpsPerMillion = perMillion;
@@ -257,14 +253,14 @@ public final class Scheduler implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (self == driver && failure != null) {
-            throw failure;
+            throw failure.copy();
         }
     }
 
     /** Throws to the driver if the simulation has failed. */
     void check() {
         if (failure != null && (isStuck || running == driver)) {
-            throw failure;
+            throw failure.copy();
         }
     }
 
@@ -290,7 +286,7 @@ public final class Scheduler implements AutoCloseable {
                     || Thread.currentThread().isInterrupted()) {
                 isStuck = true;
                 failure = new SimulationFailure(describeStuckTask(state), null);
-                throw failure;
+                throw failure.copy();
             }
         }
     }

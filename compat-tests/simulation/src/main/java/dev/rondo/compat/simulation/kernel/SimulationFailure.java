@@ -10,4 +10,9 @@ public final class SimulationFailure extends AssertionError {
     SimulationFailure(String message, @Nullable Throwable cause) {
         super(message, cause);
     }
+
+    /** The driver can get a failure again while it cleans up, and an exception can't suppress itself. */
+    SimulationFailure copy() {
+        return new SimulationFailure(String.valueOf(getMessage()), getCause());
+    }
 }

@@ -44,8 +44,7 @@ public final class Network {
     }
 
     /** Adds a host. Its address is one of loopback, so that nodes need no secrets, but no real socket ever has it. */
-    public Host newHost() {
-        int number = hosts.size();
+    public Host newHost(int number) {
         InetAddress address = NetUtil.createInetAddressFromIpAddressString(
                 "127.1." + number / HOSTS_PER_SUBNET + "." + number % HOSTS_PER_SUBNET);
         Host host = new Host(address);

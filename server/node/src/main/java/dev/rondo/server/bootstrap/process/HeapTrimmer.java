@@ -23,21 +23,21 @@ public final class HeapTrimmer {
     static final long MIN_GAIN_BYTES = 64 << 20;
 
     /** The heap of a JVM. */
-    interface Heap {
+    interface Collector {
         /** Starts to collect garbage, and to give back what is free afterwards. */
         void trim();
 
         boolean isTrimming();
     }
 
-    private final Heap heap;
+    private final Collector heap;
     private final MemoryUse memory;
     private long trimBeganAtNs;
     private long nextTrimAtNs;
     private long keptDataAtNs; // when the node last had most of its data
     private long mostUsedBytes; // since the last trim
 
-    HeapTrimmer(Heap heap, MemoryUse memory, long nowNs) {
+    HeapTrimmer(Collector heap, MemoryUse memory, long nowNs) {
         this.heap = heap;
         this.memory = memory;
         this.nextTrimAtNs = nowNs;
@@ -52,7 +52,7 @@ public final class HeapTrimmer {
         boolean isConcurrent =
                 isOn("UseZGC") || (isOn("ExplicitGCInvokesConcurrent") && (isOn("UseShenandoahGC") || isOn("UseG1GC")));
         return isConcurrent
-                ? Optional.of(new HeapTrimmer(new JvmHeap(runtime), memory, runtime.nanoTime()))
+                ? Optional.of(new HeapTrimmer(new JvmCollector(runtime), memory, runtime.nanoTime()))
                 : Optional.empty();
     }
 
@@ -77,17 +77,17 @@ public final class HeapTrimmer {
         }
     }
 
-    private static final class JvmHeap implements Heap {
+    private static final class JvmCollector implements Collector {
         private final Threads threads;
         private @Nullable Worker thread;
 
-        JvmHeap(Threads threads) {
+        JvmCollector(Threads threads) {
             this.threads = threads;
         }
 
         @Override
         public void trim() {
-            thread = threads.spawn("trim-heap", JvmHeap::collect);
+            thread = threads.spawn("trim-heap", JvmCollector::collect);
         }
 
         /** If Shenandoah finds many empty regions, it leaves the half-empty ones to the next collection. */

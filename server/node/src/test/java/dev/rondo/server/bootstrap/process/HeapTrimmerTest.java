@@ -10,7 +10,7 @@ class HeapTrimmerTest {
     private static final long MB = 1 << 20;
     private static final long TICK_NS = 100_000_000;
 
-    private final class FakeHeap implements HeapTrimmer.Heap {
+    private final class FakeHeap implements HeapTrimmer.Collector {
         @Override
         public void trim() {
             trims++;

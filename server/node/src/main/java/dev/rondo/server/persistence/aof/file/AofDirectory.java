@@ -1,10 +1,13 @@
 package dev.rondo.server.persistence.aof.file;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -265,7 +268,7 @@ public final class AofDirectory {
 
     /** Creates the next incremental file, and names it in the manifest. */
     public AofFile addIncrement() throws IOException {
-        Folders.create(folder); // somebody may have deleted it
+        restoreFolder();
         Manifest.Part part = manifest.nextIncrement(logName);
         AofFile file = AofFile.open(path(part));
         try {
@@ -285,7 +288,7 @@ public final class AofDirectory {
      */
     public AofFile beginAnew() throws IOException {
         if (!Files.exists(manifestFile())) {
-            Folders.create(folder); // somebody may have deleted it
+            restoreFolder();
             replaceManifest(Manifest.EMPTY);
         }
         Manifest.Part part = manifest.nextIncrement(logName);
@@ -337,5 +340,16 @@ public final class AofDirectory {
         Files.move(temporary, manifestFile(), StandardCopyOption.ATOMIC_MOVE);
         manifest = newManifest; // even if the next step fails, since then the disk may have either manifest
         Folders.force(folder);
+    }
+
+    /** Somebody may have deleted the folder. But if the whole data folder is gone, the node must not make a new one. */
+    private void restoreFolder() throws IOException {
+        if (!Files.isDirectory(folder)) {
+            Path dataFolder = requireNonNull(folder.toAbsolutePath().getParent());
+            if (!Files.isDirectory(dataFolder)) {
+                throw new NoSuchFileException(dataFolder.toString());
+            }
+            Folders.create(folder);
+        }
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fixed set of seeds for each form and mode. */
-class SeedsTest {
+class RandomFaultsTest {
 
     /** @param usual a path that the seeds must reach, so that they are not idle */
     @ParameterizedTest

@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One client: it runs operations and checks their replies. For one thread. */
-final class Worker implements AutoCloseable {
+public final class PlainClient implements AutoCloseable {
+    /** The keys with this beginning that end in ":a" and ":b" are always written together. */
+    public static final String PAIR_PREFIX = "{pair:";
+
     private static final int REGISTERS = 6;
     private static final int COUNTERS = 4;
     private static final int TAGS = 4;
@@ -49,7 +52,7 @@ final class Worker implements AutoCloseable {
      *
      * @param sown the number of resting registers with which it begins
      */
-    Worker(
+    PlainClient(
             int client,
             CheckedClient connection,
             History history,
@@ -142,7 +145,7 @@ final class Worker implements AutoCloseable {
     }
 
     private KeyLog newTransactionLog(int tag) {
-        String hashTag = "{pair:" + client + ":" + tag + ":" + generation++ + "}";
+        String hashTag = PAIR_PREFIX + client + ":" + tag + ":" + generation++ + "}";
         return history.newLog(KeyLog.Kind.TRANSACTIONS, hashTag + ":a", hashTag + ":b");
     }
 

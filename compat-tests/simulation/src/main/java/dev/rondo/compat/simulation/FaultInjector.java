@@ -272,6 +272,9 @@ final class FaultInjector {
     }
 
     private void join() {
+        if (cluster.members().isEmpty()) {
+            return; // nobody would give the node an address to join
+        }
         Machine machine = cluster.addMachine();
         Fault fault = begin(FaultKind.JOIN, List.of(machine), 0);
         machine.start();

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import dev.rondo.compat.simulation.kernel.Scheduler;
 import dev.rondo.compat.simulation.kernel.SimulatedThread;
+import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ final class NodeLogs extends UnsynchronizedAppenderBase<ILoggingEvent> {
 
     private static final List<Class<?>> EXPECTED = List.of(
             IOException.class,
+            RdbFormatException.class,
             InterruptedException.class,
             TimeoutException.class,
             RejectedExecutionException.class,

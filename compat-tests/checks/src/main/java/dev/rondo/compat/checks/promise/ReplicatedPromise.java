@@ -21,7 +21,7 @@ final class ReplicatedPromise implements Promise {
     private static final long BRIEF_NS = MILLISECONDS.toNanos(300);
     /** How long a primary without a majority may go on, with time for cutting the links on a busy machine. */
     private static final long STEP_DOWN_NS = SECONDS.toNanos(3);
-    /** "A primary whose writes reach no majority gives way after about 4 s." */
+    /** "A primary whose writes reach no majority gives way within about 4 s." */
     private static final long GIVE_WAY_NS = SECONDS.toNanos(5);
 
     private final Mode mode;

@@ -41,15 +41,15 @@ class FailedSyncTest {
     }
 
     @Test
-    void aFailureWhileATornEndIsCutLeavesNoHoleEither() throws IOException {
+    void aFailureWithATornEndOnAFullDiskLeavesNoHoleEither() throws IOException {
         Cluster cluster = scenario.single("appendonly yes", "appendfsync always");
         killDuringSync(cluster);
         Machine node = cluster.node(0);
         Files.writeString(
                 Cluster.folderOf(node).resolve("appendonlydir/appendonly.aof.1.incr.aof"),
-                "*1\r\n$9000\r\n" + "x".repeat(1000),
+                "*",
                 StandardOpenOption.APPEND);
-        Runnable free = node.fillDisk(0); // no room for a copy of the end, so the first sync is that of the AOF
+        Runnable free = node.fillDisk(0); // no room for a note of the failure
         node.disk().failNextSync();
         node.start();
         cluster.eventually(() -> !node.isAlive());

@@ -210,7 +210,7 @@ public final class AofDirectory {
     }
 
     /**
-     * Reads the incremental files in their order.
+     * Reads the incremental files in their order. What was read is on disk afterwards.
      *
      * <p>The writer completes a file on disk before it writes commands to the next one. So a file may have a torn end
      * only if there are no commands in the files after it. If the writer has noted that it may have lost changes, the
@@ -225,7 +225,7 @@ public final class AofDirectory {
         for (Path each : files) {
             AofEnd end = ends.stream().anyMatch(AofEnd::isAtLoss)
                     ? AofEnd.atLoss(each, 0, Files.size(each))
-                    : AofReader.read(each, 0, new AfterWholeFiles(ends, each, consumer), each.equals(files.get(0)));
+                    : AofReader.recover(each, new AfterWholeFiles(ends, each, consumer), each.equals(files.get(0)));
             if (end.isTorn() || end.isAtLoss()) {
                 ends.add(end);
             }

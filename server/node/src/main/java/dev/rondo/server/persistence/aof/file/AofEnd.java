@@ -1,9 +1,7 @@
 package dev.rondo.server.persistence.aof.file;
 
 import dev.rondo.server.file.Folders;
-import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,12 +62,7 @@ public record AofEnd(Path file, long size, long lostBytes, String reason, boolea
     public void discard() throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             channel.truncate(size);
-            try {
-                channel.force(true);
-            } catch (IOException e) { // the next process would not get this error again
-                channel.write(ByteBuffer.wrap(Ascii.bytes(BlockHeader.AFTER_LOSS.line(size))), size);
-                throw e;
-            }
+            channel.force(true);
         }
         Files.deleteIfExists(unfinished(unusedName()));
     }

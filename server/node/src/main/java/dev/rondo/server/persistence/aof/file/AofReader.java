@@ -1,5 +1,7 @@
 package dev.rondo.server.persistence.aof.file;
 
+import java.io.EOFException;
+import java.nio.ByteBuffer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -43,6 +45,7 @@ public final class AofReader {
     }
 
     private static final int MAGIC_BYTES = 6;
+    private static final int COPY_BYTES = 1 << 16;
     private static final int NONE = -1;
     private static final String LABEL = Ascii.string(FileFormat.AOF.label());
 
@@ -52,6 +55,7 @@ public final class AofReader {
     private final Consumer consumer;
     private final boolean mayFollowLoss;
     private long blockEnd = NONE; // end of the last block
+    private long syncedEnd; // a header says that the bytes before it were on disk
     private long contentStart; // after the label at the beginning of the file
     private long foreignCommentStart = NONE;
     private long foreignCommentEnd = NONE;
@@ -78,7 +82,7 @@ public final class AofReader {
 
     /** Reads a whole file. */
     public static AofEnd read(Path file, Consumer consumer) throws IOException {
-        return read(file, 0, consumer, true);
+        return read(file, 0, consumer);
     }
 
     /**
@@ -88,18 +92,38 @@ public final class AofReader {
      * @throws CorruptAofException if the file is damaged. The consumer has got everything before the damage
      */
     public static AofEnd read(Path file, long offset, Consumer consumer) throws IOException {
-        return read(file, offset, consumer, true);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            return new AofReader(file, new AofInput(channel, offset), consumer, true).readAll();
+        }
     }
 
     /**
-     * Like the public method.
+     * Reads a file that a node is about to rely on, and makes sure that the disk has the readable part.
      *
      * @param mayFollowLoss whether a base file has all changes before this file, also those that the writer has lost
      */
-    static AofEnd read(Path file, long offset, Consumer consumer, boolean mayFollowLoss) throws IOException {
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            return new AofReader(file, new AofInput(channel, offset), consumer, mayFollowLoss).readAll();
+    static AofEnd recover(Path file, Consumer consumer, boolean mayFollowLoss) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            AofReader reader = new AofReader(file, new AofInput(channel, 0), consumer, mayFollowLoss);
+            AofEnd end = reader.readAll();
+            writeAgain(channel, reader.syncedEnd, end.size());
+            return end;
         }
+    }
+
+    /**
+     * After a failed fsync, Linux counts pages as clean that the disk lacks. They can still be read, and each later
+     * fsync succeeds without them. So the bytes that the last process has not confirmed are written again, in place.
+     */
+    private static void writeAgain(FileChannel channel, long from, long to) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(COPY_BYTES);
+        for (long at = from; at < to; ) {
+            if (channel.read(buffer.clear().limit((int) Math.min(COPY_BYTES, to - at)), at) < 0) {
+                throw new EOFException("the file has become shorter while it was read");
+            }
+            at += channel.write(buffer.flip(), at);
+        }
+        channel.force(false);
     }
 
     private AofEnd readAll() throws IOException {
@@ -158,6 +182,7 @@ public final class AofReader {
             blockEnd = in.position();
             return;
         }
+        syncedEnd = start - header.unsynced();
         if (header.length() > in.remaining()) {
             throw new UnreadableException("the file ends within a block", true);
         }

@@ -73,13 +73,8 @@ final class BlockWriter {
     BlockWriter(NodeRuntime runtime, AofFile file) throws IOException {
         this.runtime = runtime;
         this.file = file;
+        file.force();
         begin(file, file.size());
-        try {
-            file.force();
-        } catch (IOException e) {
-            noteLoss();
-            throw e;
-        }
     }
 
     private void begin(AofFile newFile, long newSize) {
@@ -270,13 +265,8 @@ final class BlockWriter {
         loss = new AofFailure(what + ": " + reason(cause), true);
         failures.incrementAndGet();
         log.error("The append-only log has lost data until a new base file is written: {}", what, cause);
-        noteLoss();
-    }
-
-    /** The next process would not get the error of a force again, and would trust the file. */
-    private void noteLoss() {
         try {
-            write(BlockHeader.AFTER_LOSS);
+            write(BlockHeader.AFTER_LOSS); // the next process would not get the error again, and would trust the file
         } catch (IOException | RuntimeException | Error e) {
             log.warn("The loss could not be noted in the append-only file", e);
         }

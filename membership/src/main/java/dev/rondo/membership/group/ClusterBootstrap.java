@@ -15,6 +15,8 @@ import org.jgroups.PhysicalAddress;
  * <ul>
  *   <li>Of the starting nodes that have met, the one with the lowest address founds the cluster. The others wait for it
  *       while it is present.
+ *   <li>Two nodes that have only a seed in common meet through it. A node founds no cluster in the round in which it
+ *       first hears of such a node, because that one may not have heard of it yet.
  *   <li>A seed whose bus accepts connections but does not answer is starting or hangs. The node waits for it,
  *       {@value #MAX_ROUNDS} rounds at most.
  *   <li>A seed that accepts no connections may be starting or may not exist. The node waits for it for a short time.
@@ -87,6 +89,8 @@ final class ClusterBootstrap {
      */
     Verdict decide(Collection<Contact> heard, Collection<PhysicalAddress> places) {
         round++;
+        boolean isSomebodyNew = round < MAX_ROUNDS
+                && heard.stream().anyMatch(each -> !places.contains(each.place) && !met.containsKey(each.place));
         heard.forEach(contact -> met.put(contact.place, new Sign(contact, round)));
         met.entrySet().removeIf(each -> {
             int silentFor = round - each.getValue().round;
@@ -96,7 +100,7 @@ final class ClusterBootstrap {
         List<PhysicalAddress> connected =
                 places.stream().filter(this::isConnected).toList();
         boolean isSomebodySilent = round < MAX_ROUNDS && !met.keySet().containsAll(connected);
-        if (isSomebodyMissing || isSomebodySilent) {
+        if (isSomebodyNew || isSomebodyMissing || isSomebodySilent) {
             return Verdict.ASK_AGAIN;
         }
         List<Contact> rivals = companions();

@@ -36,8 +36,11 @@ import org.slf4j.LoggerFactory;
  * where to send its answer, and a node with only another member as its seed would wait for seconds.
  *
  * <p>A starting node asks until it finds a cluster, or until {@link ClusterBootstrap} decides that it must found one.
- * Nodes with another protocol version, cluster name or secret are strangers. A node believes only the strangers that it
- * has called itself, so no other stranger can make it give up.
+ * Meanwhile it tells those who ask it of one another. Otherwise each node with a lower address than all seeds would
+ * found a cluster of its own.
+ *
+ * <p>Nodes with another protocol version, cluster name or secret are strangers. A node believes only the strangers that
+ * it has called itself, so no other stranger can make it give up.
  *
  * <p>Plain {@code TCPPING} fails {@code SeedDiscoveryTest} and {@code ClusterTest.onlyNodesWithTheSecretFormACluster}.
  *
@@ -68,6 +71,9 @@ public final class SeedDiscovery extends TCPPING {
     /** Nodes of other clusters that have refused this one since the last round of a search. */
     private final Map<PhysicalAddress, Contact> strangers = new ConcurrentHashMap<>();
 
+    /** The starting nodes that have asked this one during its own search. */
+    private final Map<PhysicalAddress, Asker> askers = new ConcurrentHashMap<>();
+
     private final RateLimitedWarning callers =
             new RateLimitedWarning(NodeRuntime.system(), LOG, "refused callers that belong to another cluster");
     private final RateLimitedWarning called =
@@ -77,6 +83,8 @@ public final class SeedDiscovery extends TCPPING {
     private @Nullable Future<?> lookups;
     /** Nodes that were also starting when this one founded a cluster. */
     private volatile List<Address> awaited = List.of();
+
+    private record Asker(PingData node, long atNs) {}
 
     /** Called by JGroups. */
     public SeedDiscovery() {
@@ -149,6 +157,7 @@ public final class SeedDiscovery extends TCPPING {
         } finally {
             isSearching = false;
             strangers.clear();
+            askers.clear();
         }
     }
 
@@ -213,6 +222,9 @@ public final class SeedDiscovery extends TCPPING {
      */
     @Override
     protected @Nullable Object handle(PingHeader header, Message message) {
+        if (isSearching && header.type() == PingHeader.GET_MBRS_REQ && header.initialDiscovery()) {
+            introduce(message);
+        }
         PingData member = searchingMember(header, message);
         if (member == null) {
             return super.handle(header, message);
@@ -221,6 +233,26 @@ public final class SeedDiscovery extends TCPPING {
         addResponse(member, false); // MERGE3 then sends the id of this node's view to the member
         sendDiscoveryResponse(List.of(self(is_coord)), message.getSrc());
         return null;
+    }
+
+    /** Names only nodes that have asked lately. If seeds passed on what they are told, they could keep a dead one alive. */
+    private void introduce(Message request) {
+        List<PingData> senders = readPingData(request.getArray(), request.getOffset(), request.getLength());
+        PhysicalAddress place = senders == null ? null : senders.get(0).getPhysicalAddr();
+        if (place == null) {
+            return;
+        }
+        addDiscoveryResponseToCaches(request.getSrc(), null, place);
+        long nowNs = System.nanoTime();
+        askers.put(place, new Asker(new PingData(request.getSrc(), false, null, place), nowNs));
+        askers.values().removeIf(each -> nowNs - each.atNs > ClusterBootstrap.LOST_ROUNDS * ROUND_MS * NS_PER_MS);
+        List<PingData> others = askers.values().stream()
+                .map(Asker::node)
+                .filter(each -> !each.getAddress().equals(request.getSrc()))
+                .toList();
+        if (!others.isEmpty()) {
+            sendDiscoveryResponse(others, request.getSrc());
+        }
     }
 
     /** The sender, if it is a member that only searches for other views; null if it may need addresses. */

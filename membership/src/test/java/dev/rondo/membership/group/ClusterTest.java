@@ -67,27 +67,44 @@ class ClusterTest {
 
     @Test
     void threeNodesStartedTogetherFormOneClusterWithEqualShares() throws Exception {
-        List<Integer> ports = List.of(cluster.freeBusPort(), cluster.freeBusPort(), cluster.freeBusPort());
-        List<String> seeds = ports.stream().map(port -> "127.0.0.1:" + port).toList();
-        ExecutorService starters = Executors.newFixedThreadPool(3);
-        List<FakeServer> servers = new ArrayList<>();
+        List<FakeServer> servers = startTogether(3, 3);
+
+        eventually(() -> cluster.isSettled(servers, 1));
+        assertEquals(Set.of(5461, 5462), shares(servers.get(0).table()));
+        assertEquals(1, coordinators(servers));
+        cluster.checkOnePrimaryPerSlot(servers);
+    }
+
+    @Test
+    void nodesThatHaveOnlyTheirSeedsInCommonFoundOneCluster() throws Exception {
+        assertEquals(1, coordinators(startTogether(8, 2)));
+    }
+
+    private static long coordinators(List<FakeServer> servers) {
+        return servers.stream().filter(each -> each.cluster().isCoordinator()).count();
+    }
+
+    private List<FakeServer> startTogether(int nodes, int seedCount) throws Exception {
+        List<Integer> ports = new ArrayList<>();
+        while (ports.size() < nodes) {
+            ports.add(cluster.freeBusPort());
+        }
+        List<String> seeds = ports.stream().limit(seedCount).map(port -> "127.0.0.1:" + port).toList();
+        ExecutorService starters = Executors.newFixedThreadPool(nodes);
         try {
             List<Future<FakeServer>> starting = new ArrayList<>();
             for (int port : ports) {
                 starting.add(starters.submit(
                         () -> cluster.start(LocalCluster.member(port, port), LocalCluster.config(port, seeds))));
             }
+            List<FakeServer> servers = new ArrayList<>();
             for (Future<FakeServer> future : starting) {
                 servers.add(future.get());
             }
+            return servers;
         } finally {
             starters.shutdown();
         }
-        eventually(() -> cluster.isSettled(servers, 1));
-        assertEquals(Set.of(5461, 5462), shares(servers.get(0).table()));
-        assertEquals(
-                1, servers.stream().filter(s -> s.cluster().isCoordinator()).count());
-        cluster.checkOnePrimaryPerSlot(servers);
     }
 
     @Test

@@ -171,11 +171,23 @@ final class SimulatedGroupChannel implements GroupChannel {
                 Address joiner = address;
                 links.send(
                         coordinator, 0, () -> false, () -> coordinator.channel().admit(joiner));
-            } else if (round > 1 || known.isEmpty()) {
+            } else if (!meetOthersThrough(reached) && (round > 1 || known.isEmpty())) {
                 foundIfDue(reached, round);
             }
             process.awaitUninterruptibly((timeout, unit) -> isMember(), ROUND_NS);
         }
+    }
+
+    /** A starting node tells those who ask it of one another. Returns whether this one has heard of a new node. */
+    private boolean meetOthersThrough(List<SimulatedGroupChannel> reached) {
+        List<SimulatedGroupChannel> asked = reached.stream()
+                .filter(each -> knows(each) && !each.isMember() && talksTo(each))
+                .toList();
+        return known.addAll(groups.all().stream()
+                .filter(each -> each != this && !each.isMember())
+                .filter(each -> asked.stream().anyMatch(seed -> each.knows(seed) && each.talksTo(seed)))
+                .map(each -> each.place)
+                .toList());
     }
 
     /** Follows the rules of {@code ClusterBootstrap}. */

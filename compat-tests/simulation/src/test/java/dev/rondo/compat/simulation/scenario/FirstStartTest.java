@@ -1,5 +1,7 @@
 package dev.rondo.compat.simulation.scenario;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import static dev.rondo.compat.simulation.scenario.Cluster.OK;
 import static dev.rondo.compat.testkit.resp.Reply.bulk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +18,17 @@ class FirstStartTest {
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
+
+    @Test
+    void nodesThatHaveOnlyTheirSeedsInCommonFoundOneCluster() {
+        Cluster cluster = scenario.start(Form.SHARDED, Mode.ASYNC, 16, "appendonly yes");
+
+        assertEquals(
+                List.of(),
+                cluster.nodes().stream()
+                        .filter(node -> cluster.hasLogged(node, "No node named in join answers"))
+                        .toList());
+    }
 
     @ParameterizedTest
     @CsvSource({"SINGLE,ASYNC,appendonly yes", "SHARDED,ASYNC,appendonly yes", "SHARDED,RAFT,", "REPLICATED,RAFT,"})

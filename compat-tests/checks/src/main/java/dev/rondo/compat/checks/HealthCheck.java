@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code /ready} does not go on saying yes while the node serves no client.
- *   <li>It does not go on saying no while the node serves, unless the node's disk, clock or links are faulty.
+ *   <li>It does not go on saying no while the node serves at all its ports, unless its disk, clock or links are faulty.
  *   <li>{@code /safe} does not go on saying yes while so many nodes are down that a slot can't lose another one.
  *   <li>In a whole cluster, both say yes, and so does {@code /live}.
  * </ul>
@@ -127,7 +127,8 @@ final class HealthCheck {
 
     private boolean isFalselyUnready() {
         return faults.unrepaired().stream().noneMatch(this::isReasonToBeUnready)
-                && answersAnyRead()
+                && answersAnyRead(Port.MAIN)
+                && (settings.form() != Form.REPLICATED || answersAnyRead(Port.REPLICA))
                 && cluster.get(node, "/ready").status() == UNAVAILABLE;
     }
 
@@ -141,8 +142,8 @@ final class HealthCheck {
         };
     }
 
-    private boolean answersAnyRead() {
-        try (RespConnection connection = cluster.connect(node, Port.MAIN, READ_TIMEOUT_MS)) {
+    private boolean answersAnyRead(Port port) {
+        try (RespConnection connection = cluster.connect(node, port, READ_TIMEOUT_MS)) {
             return !connection.command("EXISTS", keyOfNode(connection)).isError();
         } catch (UncheckedIOException | IllegalStateException e) {
             return false;

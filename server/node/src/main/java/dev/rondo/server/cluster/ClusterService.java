@@ -131,6 +131,7 @@ public final class ClusterService implements AutoCloseable {
     private Runnable keepFirstTable = () -> {};
     private volatile Runnable keepLaterTable = () -> {};
     private volatile Runnable renewAllowances = () -> {};
+    private volatile Runnable reportPeersSoon = () -> {};
     private volatile Runnable awaitDisk = () -> {};
     private volatile Runnable notices = () -> {};
     private volatile LongSupplier formerSlotsTimeoutNs = () -> 0;
@@ -357,6 +358,7 @@ public final class ClusterService implements AutoCloseable {
         table = next;
         if (hasOtherMembers) {
             renewAllowances.run(); // a write that comes before the next tick must fit a new replica too
+            reportPeersSoon.run(); // or a restart would not know the new member
         }
     }
 
@@ -640,7 +642,9 @@ public final class ClusterService implements AutoCloseable {
      * then those that are leaving. The action may wait for the disk. It is repeated until it returns true.
      */
     public void reportPeers(BiPredicate<List<String>, List<String>> action) {
-        tasks.repeat(() -> reportNewPeers(action), RETRY_MS);
+        Runnable report = () -> reportNewPeers(action);
+        reportPeersSoon = () -> tasks.after(0, report);
+        tasks.repeat(report, RETRY_MS);
     }
 
     private void reportNewPeers(BiPredicate<List<String>, List<String>> action) {

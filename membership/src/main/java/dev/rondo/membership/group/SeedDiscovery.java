@@ -235,7 +235,9 @@ public final class SeedDiscovery extends TCPPING {
         return null;
     }
 
-    /** Names only nodes that have asked lately. If seeds passed on what they are told, they could keep a dead one alive. */
+    /**
+     * Names only nodes that have asked lately. If seeds passed on what they are told, they could keep a dead one alive.
+     */
     private void introduce(Message request) {
         List<PingData> senders = readPingData(request.getArray(), request.getOffset(), request.getLength());
         PhysicalAddress place = senders == null ? null : senders.get(0).getPhysicalAddr();

@@ -89,7 +89,8 @@ class ClusterTest {
         while (ports.size() < nodes) {
             ports.add(cluster.freeBusPort());
         }
-        List<String> seeds = ports.stream().limit(seedCount).map(port -> "127.0.0.1:" + port).toList();
+        List<String> seeds =
+                ports.stream().limit(seedCount).map(port -> "127.0.0.1:" + port).toList();
         ExecutorService starters = Executors.newFixedThreadPool(nodes);
         try {
             List<Future<FakeServer>> starting = new ArrayList<>();

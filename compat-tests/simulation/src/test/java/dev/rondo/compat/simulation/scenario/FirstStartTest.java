@@ -1,7 +1,5 @@
 package dev.rondo.compat.simulation.scenario;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static dev.rondo.compat.simulation.scenario.Cluster.OK;
 import static dev.rondo.compat.testkit.resp.Reply.bulk;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.rondo.compat.checks.cluster.Form;
 import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.simulation.cluster.Machine;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,11 +1,11 @@
 package dev.rondo.server.persistence.aof.file;
 
-import java.io.EOFException;
-import java.nio.ByteBuffer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.resp.Ascii;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;

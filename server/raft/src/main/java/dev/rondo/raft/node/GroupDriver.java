@@ -183,6 +183,11 @@ final class GroupDriver {
         wasBlocked = isBlocked;
     }
 
+    /** See {@link RaftNode#hasFaultyLinks}. */
+    boolean hasFaultyLinks() {
+        return wasBlocked;
+    }
+
     /** Runs a task of this group on the raft thread. Called on any thread. */
     private void later(Runnable task) {
         node.later(unlessEnded(task));

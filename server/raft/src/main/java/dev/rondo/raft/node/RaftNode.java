@@ -343,6 +343,15 @@ public final class RaftNode {
 
     // ---- for the raft thread ----
 
+    /**
+     * Whether this node's entries or probes have reached no majority of a group for seconds, although its small
+     * messages pass. A probation alone does not show that: it also follows each split.
+     */
+    public boolean hasFaultyLinks(int group) {
+        GroupDriver driver = groups[group];
+        return driver != null && driver.hasFaultyLinks();
+    }
+
     /** Does what can be done now. Returns false if there was nothing to do. */
     public boolean run() {
         if (isStopped) {

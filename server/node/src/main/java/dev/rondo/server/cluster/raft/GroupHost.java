@@ -389,7 +389,7 @@ final class GroupHost implements AutoCloseable {
             boolean hasToLeave = notCounted[group] > LOOKS_BEFORE_LEAVING;
 
             node.execute(group, raft -> {
-                stats.read(number, raft);
+                stats.read(number, raft, node.hasFaultyLinks(number));
                 if (hasToLeave && !raft.isLed() && !raft.members().all().isEmpty()) {
                     writer.execute(() -> leave(number, raft.self())); // the raft thread does not wait for the disk
                 }

@@ -25,8 +25,8 @@ final class GroupStats {
             long logBytes,
             @Nullable MemberId leader,
             Flow flow,
-            boolean isOnProbation) {
-        static Sample of(RaftGroup raft) {
+            boolean hasFaultyLinks) {
+        static Sample of(RaftGroup raft, boolean hasFaultyLinks) {
             return new Sample(
                     raft.role(),
                     raft.term(),
@@ -35,7 +35,7 @@ final class GroupStats {
                     raft.logBytes(),
                     raft.leader(),
                     raft.flow(),
-                    raft.isOnProbation());
+                    hasFaultyLinks && raft.isOnProbation());
         }
 
         String text() {
@@ -47,8 +47,8 @@ final class GroupStats {
     private final AtomicReferenceArray<@Nullable Sample> stats = new AtomicReferenceArray<>(SlotGroups.GROUPS);
 
     /** Reads the stats of a group. Called on the raft thread. */
-    void read(int group, RaftGroup raft) {
-        stats.set(group, Sample.of(raft));
+    void read(int group, RaftGroup raft, boolean hasFaultyLinks) {
+        stats.set(group, Sample.of(raft, hasFaultyLinks));
     }
 
     void forget(int group) {
@@ -72,7 +72,7 @@ final class GroupStats {
 
     /** Whether this node's probes fail in a group that has a leader, so that absent nodes don't explain it. */
     boolean losesLargeMessages() {
-        return stats().anyMatch(each -> each.isOnProbation() && each.leader() != null);
+        return stats().anyMatch(each -> each.hasFaultyLinks() && each.leader() != null);
     }
 
     /** Writes a line for each group. */

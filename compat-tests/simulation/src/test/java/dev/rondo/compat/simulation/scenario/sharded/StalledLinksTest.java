@@ -95,6 +95,27 @@ class StalledLinksTest {
     }
 
     @Test
+    void aPrimaryThatWasCutOffDoesNotBlameItsLargeMessages() {
+        Machine old = start(Form.REPLICATED, Mode.ASYNC);
+        Runnable heal = cluster.isolate(old);
+        send(cluster.connect(old), "SET key " + LARGE);
+        cluster.sleep(Duration.ofSeconds(8));
+        Runnable speedUp = cluster.simulation()
+                .impair(
+                        List.of(old),
+                        cluster.nodes(),
+                        Impairment.slow(Duration.ofMillis(200).toNanos()));
+
+        heal.run();
+
+        cluster.always(
+                Duration.ofSeconds(10),
+                () -> !cluster.page(old, "/ready").body().contains("large messages"));
+        speedUp.run();
+        awaitHealed(old);
+    }
+
+    @Test
     void aPrimaryThatCannotReplicateGivesWayAndIsNotReady() {
         Machine old = start(Form.REPLICATED, Mode.RAFT);
         narrow(old, cluster.nodes(), PASSING_BYTES);

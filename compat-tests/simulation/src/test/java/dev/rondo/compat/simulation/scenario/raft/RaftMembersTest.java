@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.simulation.cluster.Machine;
+import dev.rondo.compat.simulation.network.Impairment;
 import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.SlotOwners;
@@ -79,6 +80,26 @@ class RaftMembersTest {
         assertEquals(OK, cluster.ask(last, "CLUSTER", "LEAVE", cluster.info(last, "raft_absent_voters")));
         cluster.eventually(() -> cluster.figure(last, "cluster_slots_incomplete") == 0);
         assertEquals("", cluster.info(last, "raft_absent_voters"));
+    }
+
+    @Test
+    void aReplacementGoesOnAfterARestartOfAllNodes() {
+        Cluster cluster = scenario.sharded(Mode.RAFT, 4, "away-timeout 3600");
+        Machine emptied = cluster.node(3);
+        String key = RaftGroups.KEYS.get(RaftGroups.on(cluster, emptied).get(0));
+        assertEquals(OK, cluster.route("SET", key, "x".repeat(100_000)));
+        emptied.kill();
+        emptied.disk().wipe();
+        // The group of that key can't reach the new node. All others can.
+        Runnable heal = cluster.simulation().impair(cluster.nodes(), List.of(emptied), new Impairment(50_000, 0));
+        emptied.start();
+        cluster.eventually(() -> cluster.figure(cluster.node(0), "cluster_slots_moving") == SlotGroups.SLOTS_PER_GROUP);
+
+        cluster.nodes().forEach(Machine::kill);
+        heal.run();
+        cluster.nodes().forEach(Machine::start);
+
+        cluster.awaitWhole();
     }
 
     /** A fourth node takes over a share of the copies. Then it is away for so long that the others need them again. */

@@ -180,15 +180,31 @@ public final class GroupPlanner {
     /** A node that has lost its folder returns with another id, and perhaps with another address. */
     private void replaceAwayByEmptyNodes() {
         for (Host empty : layout.takers()) {
-            Optional<Host> old = away().filter(host -> empty.groups == 0 && isAlike(host.profile(), empty.profile()))
-                    .findFirst();
+            Optional<Host> old = away().filter(host -> succeeds(empty, host)).findFirst();
             boolean holdsAll = old.isPresent() && empty.canHold(old.get().plannedBytes);
             for (int group = 0; old.isPresent() && group < SlotGroups.GROUPS; group++) {
-                if (layout.has(group, old.get()) && (layout.fits(group, empty) || holdsAll && lacksVoter(group))) {
+                if (layout.has(group, old.get())
+                        && !layout.has(group, empty)
+                        && (layout.fits(group, empty) || holdsAll && lacksVoter(group))) {
                     layout.move(group, old.get(), empty);
                 }
             }
         }
+    }
+
+    /**
+     * A restart of all nodes can interrupt a replacement, and the plan is lost with it. The two nodes then show it:
+     * together they have only as many groups as one node.
+     */
+    private boolean succeeds(Host next, Host old) {
+        if (next.groups == 0) {
+            return isAlike(old.profile(), next.profile());
+        }
+        return old.profile().equals(NodeProfile.UNKNOWN)
+                && layout.takers().stream()
+                        .filter(other -> other != next
+                                && other.profile().weight() == next.profile().weight())
+                        .anyMatch(other -> next.groups + old.groups <= other.groups + 1);
     }
 
     private static boolean isAlike(NodeProfile old, NodeProfile empty) {

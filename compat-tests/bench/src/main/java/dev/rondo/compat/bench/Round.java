@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Adds up the turns of one server in a round of a {@link Comparison}. Its processor time counts between its turns too,
- * because a turn can leave work behind, such as a garbage collection. For one thread.
+ * Adds up the turns of one server in a round of a {@link Comparison}. Processor time counts only during the turns. For
+ * one thread.
  */
 final class Round {
     private static final double US_PER_S = 1e6;
@@ -14,7 +14,7 @@ final class Round {
     private final Contender server;
     private final Workload turn;
     private final List<Measurement> turns = new ArrayList<>();
-    private double serverSecondsBefore;
+    private double serverSeconds;
     private double loadSeconds;
 
     Round(Contender server, Workload turn) {
@@ -23,17 +23,15 @@ final class Round {
     }
 
     void takeTurn() {
-        if (turns.isEmpty()) {
-            serverSecondsBefore = ProcessorTime.secondsOf(server.processes());
-        }
+        double serverSecondsBefore = ProcessorTime.secondsOf(server.processes());
         double loadSecondsBefore = ProcessorTime.secondsOfLoad();
         turns.add(server.measure(turn));
         loadSeconds += ProcessorTime.secondsOfLoad() - loadSecondsBefore;
+        serverSeconds += ProcessorTime.secondsOf(server.processes()) - serverSecondsBefore;
     }
 
-    /** Returns the result of all turns. Must be called right after the last one. */
+    /** Returns the result of all turns. */
     Contender.Result end() {
-        double serverSeconds = ProcessorTime.secondsOf(server.processes()) - serverSecondsBefore;
         double requests = (double) turn.requests() * turns.size();
         Measurement all = Measurement.combined(turns);
         return new Contender.Result(

@@ -39,6 +39,8 @@
     <jedis.version>8.0.2</jedis.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <async-profiler.version>4.1</async-profiler.version>
+    <grpc.version>1.85.1</grpc.version>
+    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
     <redisson.version>4.7.0</redisson.version>
     <spring-data-redis.version>4.1.2</spring-data-redis.version>
     <reactor.version>3.6.6</reactor.version>

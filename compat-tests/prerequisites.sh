@@ -92,6 +92,12 @@ prepare_valkey() {
     prepare_reference valkey-server Valkey 9.1
 }
 
+# Only the benchmark uses it.
+install_etcd() {
+    PATH=$PATH:$root/target/etcd/bin
+    has_programs etcd || install_in_target etcd etcd
+}
+
 prepare_s3() {
     PATH=$PATH:$root/target/seaweedfs/bin
     has_programs weed || install_in_target seaweedfs 'seaweedfs>=4.18'

@@ -1,6 +1,9 @@
 package dev.rondo.compat.bench;
 
 import dev.rondo.compat.testkit.ServerProcess;
+import java.lang.management.CompilationMXBean;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -8,97 +11,90 @@ import java.util.List;
 /**
  * Measures one load on several targets. They take turns, so that all see the same drift in the speed of the machine.
  *
- * @param maxWarmUpSeconds how long to wait for the JIT compilers of a target. Filling the target may take longer
+ * <p>Requests and processor time are counted over the same span: the turn. A JVM goes on compiling in the break after
+ * its turn. That time belongs to no request.
  */
-record Contest(int rounds, double maxWarmUpSeconds) {
+record Contest(int rounds, double turnSeconds) {
     /** A target is warm if its compilers have used less than this share of one core in the latest turns. */
     private static final double QUIET_SHARE = 0.05;
 
     private static final int QUIET_TURNS = 2;
+    /** The longest break after a turn. Work that is left over would slow down the next server. */
+    private static final Duration MAX_BREAK = Duration.ofMillis(500);
 
     /**
-     * The figures of one target over all its turns. They are sums, since a median would hide garbage collections.
+     * Measures a target that has just started. It gets one turn, since a break would give its compilers time.
      *
-     * @param serverUs processor time of all its processes for each request, in microseconds
-     * @param generatorCores the cores that the generator has kept busy
-     * @param warmUp its seconds, with a "+" if the compilers were still busy
+     * @param running the processes of all targets
      */
-    record Result(
-            String name,
-            double perSecond,
-            double serverUs,
-            Generator.Figures figures,
-            long peakMegabytes,
-            double generatorCores,
-            String warmUp) {}
-
-    /** Returns a result for each generator, and closes the generators. */
-    List<Result> run(List<? extends Generator> generators) {
-        try {
-            List<Score> scores = generators.stream()
-                    .map(each -> new Score(each, warmUp(each)))
-                    .toList();
-            List<Score> order = new ArrayList<>(scores);
-            for (int round = 0; round < rounds; round++) {
-                order.forEach(Score::takeTurn);
-                Collections.reverse(order);
-            }
-            return scores.stream().map(Score::result).toList();
-        } finally {
-            generators.forEach(Generator::close);
-        }
+    static Result measureCold(Generator generator, double seconds, List<ServerProcess> running) {
+        return result(generator, List.of(measureTurn(generator, seconds, running)), "");
     }
 
-    private String warmUp(Generator generator) {
+    /**
+     * Warms up each target, and returns their results in the same order.
+     *
+     * @param maxWarmUpSeconds how long to wait for the JIT compilers of a target. Filling the target may take longer
+     * @param running the processes of all targets
+     */
+    List<Result> measureWarm(List<Generator> generators, double maxWarmUpSeconds, List<ServerProcess> running) {
+        List<Score> scores = generators.stream()
+                .map(each -> new Score(each, warmUp(each, maxWarmUpSeconds), new ArrayList<>()))
+                .toList();
+        List<Score> order = new ArrayList<>(scores);
+        for (int round = 0; round < rounds; round++) {
+            order.forEach(each -> each.turns.add(measureTurn(each.generator, turnSeconds, running)));
+            Collections.reverse(order);
+        }
+        return scores.stream()
+                .map(each -> result(each.generator, each.turns, each.warmUp))
+                .toList();
+    }
+
+    private record Score(Generator generator, String warmUp, List<Work> turns) {}
+
+    /**
+     * Runs a load until its data is there and the compilers are quiet. Those of this JVM count too, since a cold
+     * generator slows down its target. Returns the seconds as {@link Result#warmUp} has them.
+     */
+    String warmUp(Generator generator, double maxSeconds) {
         List<ServerProcess> processes = generator.target().processes();
+        CompilationMXBean ownCompiler = ManagementFactory.getCompilationMXBean();
         double seconds = 0;
         int quietTurns = 0;
         do {
-            double before = ProcessorTime.secondsOfCompilers(processes);
-            double turnSeconds = generator.takeTurn().seconds();
-            double compiled = Math.abs(ProcessorTime.secondsOfCompilers(processes) - before); // threads can end
-            quietTurns = generator.isFilled() && compiled < QUIET_SHARE * turnSeconds ? quietTurns + 1 : 0;
-            seconds += turnSeconds;
-        } while (!generator.isFilled() || quietTurns < QUIET_TURNS && seconds < maxWarmUpSeconds);
+            ProcessorTime.Reading before = ProcessorTime.read(processes);
+            long ownBeforeMs = ownCompiler.getTotalCompilationTime();
+            double lastSeconds = generator.takeTurn(turnSeconds).seconds();
+            double compiled = ProcessorTime.read(processes).since(before).compilerSeconds()
+                    + (ownCompiler.getTotalCompilationTime() - ownBeforeMs) / 1000.0;
+            quietTurns = generator.isFilled() && compiled < QUIET_SHARE * lastSeconds ? quietTurns + 1 : 0;
+            seconds += lastSeconds;
+        } while (!generator.isFilled() || quietTurns < QUIET_TURNS && seconds < maxSeconds);
         generator.takeFigures();
-        ProcessorTime.awaitIdleBriefly(processes);
+        ProcessorTime.awaitIdleBriefly(processes, MAX_BREAK);
         return Math.round(seconds) + (quietTurns == 0 ? "+" : "");
     }
 
-    private static final class Score {
-        private final Generator generator;
-        private final String warmUp;
-        private long requests;
-        private double seconds;
-        private double serverSeconds;
-        private double generatorSeconds;
+    private static Work measureTurn(Generator generator, double seconds, List<ServerProcess> running) {
+        List<ServerProcess> own = generator.target().processes();
+        List<ServerProcess> others =
+                running.stream().filter(each -> !own.contains(each)).toList();
+        double othersBefore = ProcessorTime.secondsOf(others);
+        ProcessorTime.Reading before = ProcessorTime.read(own);
+        double generatorBefore = ProcessorTime.secondsOfLoad();
+        Generator.Turn turn = generator.takeTurn(seconds);
+        double generatorSeconds = ProcessorTime.secondsOfLoad() - generatorBefore;
+        ProcessorTime.Use use = ProcessorTime.read(own).since(before);
+        double othersSeconds = ProcessorTime.secondsOf(others) - othersBefore;
 
-        Score(Generator generator, String warmUp) {
-            this.generator = generator;
-            this.warmUp = warmUp;
-        }
+        ProcessorTime.awaitIdleBriefly(own, MAX_BREAK);
+        return new Work(turn.requests(), turn.seconds(), use, generatorSeconds, othersSeconds)
+                .requirePossible(Runtime.getRuntime().availableProcessors());
+    }
 
-        void takeTurn() {
-            List<ServerProcess> processes = generator.target().processes();
-            double serverBefore = ProcessorTime.secondsOf(processes);
-            double generatorBefore = ProcessorTime.secondsOfLoad();
-            Generator.Turn turn = generator.takeTurn();
-            generatorSeconds += ProcessorTime.secondsOfLoad() - generatorBefore;
-            ProcessorTime.awaitIdleBriefly(processes); // work that is left over belongs to this turn
-            serverSeconds += ProcessorTime.secondsOf(processes) - serverBefore;
-            requests += turn.requests();
-            seconds += turn.seconds();
-        }
-
-        Result result() {
-            return new Result(
-                    generator.target().name(),
-                    requests / seconds,
-                    serverSeconds * 1e6 / requests,
-                    generator.takeFigures(),
-                    generator.target().peakMegabytes(),
-                    generatorSeconds / seconds,
-                    warmUp);
-        }
+    private static Result result(Generator generator, List<Work> turns, String warmUp) {
+        Target target = generator.target();
+        return new Result(target.name(), turns, generator.takeFigures(), target.peakMegabytes(), warmUp);
     }
 }

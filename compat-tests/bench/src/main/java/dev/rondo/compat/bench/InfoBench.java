@@ -1,7 +1,6 @@
 package dev.rondo.compat.bench;
 
 import dev.rondo.compat.testkit.Measurement;
-import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,16 +12,16 @@ import java.util.List;
 final class InfoBench {
     private static final int DATABASES = 4;
     private static final int MEMORY_BYTES_PER_KEY = 512;
+    private static final int VALUE_BYTES = 100;
     private static final int FIRST_CALLS = 100;
 
     private InfoBench() {}
 
-    static void run(Servers servers, int calls, Report report) {
-        int keys = (int) (servers.maxmemoryBytes() / MEMORY_BYTES_PER_KEY);
-        try (Target peer = servers.startPeer();
-                Target rondo = servers.startRondo();
-                RondoCluster nodes = servers.startCluster()) {
-            Target cluster = Target.direct("Rondo, one node of three", nodes);
+    static void run(Peer installed, RondoBuild build, long memoryBytes, int calls, Report report) {
+        int keys = (int) (memoryBytes / MEMORY_BYTES_PER_KEY);
+        try (Target peer = installed.start(Form.SINGLE, memoryBytes);
+                Target rondo = build.start(Form.SINGLE, memoryBytes);
+                Target cluster = build.start(Form.SHARDED, memoryBytes)) {
             fill(cluster, keys);
             for (Target single : List.of(peer, rondo)) {
                 for (int database = DATABASES - 1; database >= 0; database--) {
@@ -37,7 +36,7 @@ final class InfoBench {
                     peer.name(),
                     rondo.name(),
                     "ratio",
-                    cluster.name(),
+                    "Rondo, one node of three",
                     "ratio"));
             report.row(measure("INFO, the first " + FIRST_CALLS + " calls", all, FIRST_CALLS, "INFO"));
             for (String section : List.of("default", "all", "memory", "keyspace")) {
@@ -47,8 +46,8 @@ final class InfoBench {
     }
 
     private static void fill(Target target, int keys) {
-        Load load = new StringLoad("SETEX", keys);
-        try (LoadGenerator generator = new LoadGenerator(target, load)) {
+        Load load = new StringLoad("SETEX", keys, VALUE_BYTES, keys);
+        try (LoadGenerator generator = new LoadGenerator(target, load, Clients.SHARED)) {
             generator.runUntil(load::isFilled);
         }
     }

@@ -21,8 +21,8 @@ final class JsonBench {
 
     private JsonBench() {}
 
-    static void run(Servers servers, int calls, Report report) {
-        try (Target rondo = servers.startRondo();
+    static void run(RondoBuild build, long memoryBytes, int calls, Report report) {
+        try (Target rondo = build.start(Form.SINGLE, memoryBytes);
                 RespConnection connection = rondo.server().connect()) {
             for (int bytes : DOCUMENT_BYTES) {
                 String document = IntStream.range(0, bytes / FIELD_BYTES)

@@ -2,6 +2,7 @@ package dev.rondo.compat.bench;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /** What the users of an application ask of one server or cluster. It has state, and is for one thread. */
 interface Load {
@@ -9,17 +10,27 @@ interface Load {
     int MAX_VALUE_BYTES = 100_000;
 
     /**
-     * A command. Its second word is a key.
+     * A command with a key.
      *
      * @param valueBytes the size of a value that follows the words; 0 if there is none
      */
     record Request(List<String> words, int valueBytes) {
+        private static final Set<String> READS = Set.of("GET", "HGETALL", "ZREVRANK", "ZREVRANGE");
+
         static Request of(String... words) {
             return new Request(Arrays.asList(words), 0);
         }
 
         Request withValue(int bytes) {
             return new Request(words, bytes);
+        }
+
+        String key() {
+            return words.get(words.get(0).startsWith("EVAL") ? 3 : 1);
+        }
+
+        boolean isRead() {
+            return READS.contains(words.get(0));
         }
     }
 
@@ -43,7 +54,7 @@ interface Load {
         Request next(Answer last);
     }
 
-    /** The reads of a cache, and how many of them have found their key. */
+    /** The reads of a load, and how many of them have found their key. */
     record Hits(long hits, long reads) {
         /** NaN if there was no read. */
         double percentSince(Hits earlier) {

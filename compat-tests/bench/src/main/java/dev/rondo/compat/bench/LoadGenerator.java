@@ -1,5 +1,6 @@
 package dev.rondo.compat.bench;
 
+import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -13,32 +14,35 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 
 /**
- * Plays the users of a {@link Load}. Each user waits for its reply. Sixteen users share a connection to each node, as
- * the threads of an application do in Lettuce. With a connection for each user, the system calls would cost the
- * generator as much as the server.
+ * Plays the users of a {@link Load} on one thread, so that it leaves most of the processor time to the server. In a
+ * cluster, it sends each request to the node of its slot, and follows MOVED.
+ *
+ * <p>If the target needs a {@link Confirmation}, one follows all writes that leave a connection together. They count as
+ * answered when it is.
  */
 final class LoadGenerator implements Generator {
-    /** The usual number of users. */
-    static final int USERS = 128;
-
-    private static final int USERS_PER_CONNECTION = 16;
-    private static final long TIMEOUT_NS = 30_000_000_000L;
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(TIMEOUT_S);
     private static final int POLL_MS = 1000;
-    private static final double NS_PER_MS = 1e6;
+    private static final int SLOTS = 16384;
 
     /** A user with its present request. */
     private static final class Player {
         final Load.User user;
         final Map<Integer, Link> linksByPort;
         Load.Request request;
+        Load.Answer answer = Load.Answer.NONE;
         long sentAtNs;
 
         Player(Load.User user, Map<Integer, Link> linksByPort) {
@@ -49,9 +53,19 @@ final class LoadGenerator implements Generator {
     }
 
     private final class Link {
-        final ByteBuffer out = ByteBuffer.allocateDirect(USERS_PER_CONNECTION * Wire.MAX_MESSAGE_BYTES);
+        /** It grows to hold one request of each of its users. */
+        ByteBuffer out = ByteBuffer.allocateDirect(Wire.MAX_WORDS_BYTES);
+
         final ByteBuffer in = ByteBuffer.allocateDirect(2 * Wire.MAX_MESSAGE_BYTES);
         final Queue<Player> waiting = new ArrayDeque<>();
+        /** One for each request of a confirmation. */
+        final List<Player> confirmers = target.confirmation().requests().stream()
+                .map(request -> new Player(last -> request, Map.of()))
+                .toList();
+        /** Their writes have replies, but the confirmation has none yet. */
+        final Queue<Player> unconfirmed = new ArrayDeque<>();
+
+        boolean needsConfirmation;
         final SocketChannel channel;
         final SelectionKey key;
 
@@ -60,29 +74,41 @@ final class LoadGenerator implements Generator {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
             key = channel.register(selector, SelectionKey.OP_READ, this);
         }
+
+        void add(Player player) {
+            int mostBytes = Wire.MAX_WORDS_BYTES + player.request.valueBytes();
+            if (out.remaining() < mostBytes) {
+                out = ByteBuffer.allocateDirect(2 * (out.position() + mostBytes))
+                        .put(out.flip());
+            }
+            Wire.write(player.request, out);
+            waiting.add(player);
+            inFlight++;
+        }
     }
 
     private final Target target;
     private final Load load;
-    private final long turnNs;
+    /** One port for all keys, or the port of each slot. */
     private final List<Integer> ports;
+
     private final Selector selector;
     private final List<Player> players = new ArrayList<>();
     private final List<Link> links = new ArrayList<>();
+    private final Set<Link> unflushed = new LinkedHashSet<>();
     private final Histogram latenciesNs = new Histogram(3);
     private Load.Hits hitsBefore;
     private int inFlight;
     private long answeredAtNs;
 
-    LoadGenerator(Target target, Load load, int users, double turnSeconds) {
+    LoadGenerator(Target target, Load load, Clients clients) {
         this.target = target;
         this.load = load;
-        turnNs = (long) (turnSeconds * 1e9);
-        ports = new ArrayList<>(target.ports());
+        ports = portsOf(target);
         hitsBefore = load.hits();
-        for (int i = 0; i < users; i++) {
-            players.add(new Player(
-                    load.newUser(), i % USERS_PER_CONNECTION == 0 ? new HashMap<>() : players.get(i - 1).linksByPort));
+        for (int i = 0; i < clients.users(); i++) {
+            boolean isFirst = i % clients.usersPerConnection() == 0;
+            players.add(new Player(load.newUser(), isFirst ? new HashMap<>() : players.get(i - 1).linksByPort));
         }
         try {
             selector = Selector.open();
@@ -91,9 +117,19 @@ final class LoadGenerator implements Generator {
         }
     }
 
-    /** For callers that only use {@link #runUntil}. */
-    LoadGenerator(Target target, Load load) {
-        this(target, load, USERS, 0);
+    private static List<Integer> portsOf(Target target) {
+        int port = target.port().getAsInt();
+        if (target.protocol() != Target.Protocol.CLUSTER) {
+            return List.of(port);
+        }
+        List<Integer> ports = new ArrayList<>(Collections.nCopies(SLOTS, port));
+        for (Reply range : target.server().ask("CLUSTER", "SLOTS").asList()) {
+            List<Reply> fields = range.asList();
+            List<Integer> slots = ports.subList(
+                    (int) fields.get(0).asLong(), (int) fields.get(1).asLong() + 1);
+            Collections.fill(slots, (int) fields.get(2).asList().get(1).asLong());
+        }
+        return ports;
     }
 
     @Override
@@ -107,8 +143,8 @@ final class LoadGenerator implements Generator {
     }
 
     @Override
-    public Turn takeTurn() {
-        long endNs = System.nanoTime() + turnNs;
+    public Turn takeTurn(double seconds) {
+        long endNs = System.nanoTime() + (long) (seconds * 1e9);
         return runUntil(() -> answeredAtNs - endNs >= 0);
     }
 
@@ -130,7 +166,11 @@ final class LoadGenerator implements Generator {
             while (inFlight > 0) {
                 selector.select(POLL_MS);
                 for (SelectionKey key : selector.selectedKeys()) {
-                    receive((Link) key.attachment(), isDone);
+                    Link link = (Link) key.attachment();
+                    if (key.isWritable()) {
+                        unflushed.add(link);
+                    }
+                    receive(link, isDone);
                     flush();
                 }
                 selector.selectedKeys().clear();
@@ -145,9 +185,7 @@ final class LoadGenerator implements Generator {
     }
 
     private int routeOf(Player player) {
-        return ports.size() == 1
-                ? 0
-                : KeySlot.of(Ascii.bytes(player.request.words().get(1)));
+        return ports.size() == 1 ? 0 : KeySlot.of(Ascii.bytes(player.request.key()));
     }
 
     private void send(Player player) throws IOException {
@@ -158,19 +196,26 @@ final class LoadGenerator implements Generator {
             links.add(link);
             player.linksByPort.put(port, link);
         }
-        Wire.write(player.request, link.out);
-        link.waiting.add(player);
-        inFlight++;
+        link.add(player);
+        link.needsConfirmation |= needsConfirmation(player);
+        unflushed.add(link);
+    }
+
+    private boolean needsConfirmation(Player player) {
+        return target.confirmation() != Confirmation.NONE && !player.request.isRead();
     }
 
     private void flush() throws IOException {
-        for (Link link : links) {
-            if (link.out.position() > 0) {
-                link.channel.write(link.out.flip());
-                link.key.interestOps(SelectionKey.OP_READ | (link.out.hasRemaining() ? SelectionKey.OP_WRITE : 0));
-                link.out.compact();
+        for (Link link : unflushed) {
+            if (link.needsConfirmation) {
+                link.confirmers.forEach(link::add);
+                link.needsConfirmation = false;
             }
+            link.channel.write(link.out.flip());
+            link.key.interestOps(SelectionKey.OP_READ | (link.out.hasRemaining() ? SelectionKey.OP_WRITE : 0));
+            link.out.compact();
         }
+        unflushed.clear();
     }
 
     private void receive(Link link, BooleanSupplier isDone) throws IOException {
@@ -190,14 +235,28 @@ final class LoadGenerator implements Generator {
                 continue;
             }
             answeredAtNs = nowNs;
-            latenciesNs.recordValue(nowNs - player.sentAtNs);
-            player.request = player.user.next(Wire.answer(in, start, end));
-            player.sentAtNs = nowNs;
-            if (!isDone.getAsBoolean()) {
-                send(player);
+            player.answer = Wire.answer(in, start, end);
+            if (link.confirmers.contains(player)) {
+                boolean isLast = link.confirmers.indexOf(player) == link.confirmers.size() - 1;
+                while (isLast && !link.unconfirmed.isEmpty()) {
+                    finish(link.unconfirmed.remove(), isDone);
+                }
+            } else if (needsConfirmation(player)) {
+                link.unconfirmed.add(player);
+            } else {
+                finish(player, isDone);
             }
         }
         in.position(start).compact();
+    }
+
+    private void finish(Player player, BooleanSupplier isDone) throws IOException {
+        latenciesNs.recordValue(answeredAtNs - player.sentAtNs);
+        player.request = player.user.next(player.answer);
+        player.sentAtNs = answeredAtNs;
+        if (!isDone.getAsBoolean()) {
+            send(player);
+        }
     }
 
     private void redirect(Player player, String error) throws IOException {
@@ -210,10 +269,7 @@ final class LoadGenerator implements Generator {
 
     @Override
     public Figures takeFigures() {
-        Figures figures = new Figures(
-                latenciesNs.getValueAtPercentile(99.9) / NS_PER_MS,
-                latenciesNs.getMaxValueAsDouble() / NS_PER_MS,
-                load.hits().percentSince(hitsBefore));
+        Figures figures = Figures.of(latenciesNs, load.hits().percentSince(hitsBefore));
         latenciesNs.reset();
         hitsBefore = load.hits();
         return figures;

@@ -11,7 +11,17 @@ final class Options {
         return new CommandLine(command)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .registerConverter(int.class, Options::positive)
-                .registerConverter(Integer.class, Options::positive);
+                .registerConverter(Integer.class, Options::positive)
+                .registerConverter(Trial.class, Options::trial);
+    }
+
+    private static Trial trial(String text) {
+        try {
+            return Trial.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(
+                    "'" + text + "' is no load with its clients. A library sends only set and get");
+        }
     }
 
     private static int positive(String text) {

@@ -14,20 +14,23 @@ final class PolicyBench {
 
     private PolicyBench() {}
 
-    static void run(Servers servers, Report report) {
-        String peer = servers.peer().name();
+    static void run(Peer peer, RondoBuild rondo, long memoryBytes, Report report) {
         report.table(List.of(
-                "hits in " + (servers.maxmemoryBytes() >> 20) + " MB, %",
-                peer + ", `allkeys-lru`",
-                peer + ", `allkeys-lfu`",
+                "hits in " + (memoryBytes >> 20) + " MB, %",
+                peer.name() + ", `allkeys-lru`",
+                peer.name() + ", `allkeys-lfu`",
                 "Rondo, `allkeys-lru`",
                 "Rondo, `allkeys-s3fifo`"));
         for (CacheLoad.Kind kind : List.of(CacheLoad.Kind.ZIPF, CacheLoad.Kind.SCAN)) {
-            try (Target peerLru = servers.withPolicy("allkeys-lru").startPeer();
-                    Target peerLfu = servers.withPolicy("allkeys-lfu").startPeer();
-                    Target lru = servers.withPolicy("allkeys-lru").startRondo();
-                    Target s3fifo = servers.withPolicy("allkeys-s3fifo").startRondo()) {
-                report.row(measure(kind, servers.maxmemoryBytes(), List.of(peerLru, peerLfu, lru, s3fifo)));
+            try (Target peerLru = peer.start(Form.SINGLE, memoryBytes);
+                    Target peerLfu = peer.start(Form.SINGLE, memoryBytes);
+                    Target lru = rondo.start(Form.SINGLE, memoryBytes);
+                    Target s3fifo = rondo.start(Form.SINGLE, memoryBytes)) {
+                peerLru.reset("allkeys-lru");
+                peerLfu.reset("allkeys-lfu");
+                lru.reset("allkeys-lru");
+                s3fifo.reset("allkeys-s3fifo");
+                report.row(measure(kind, memoryBytes, List.of(peerLru, peerLfu, lru, s3fifo)));
             }
         }
     }
@@ -37,7 +40,7 @@ final class PolicyBench {
         try {
             for (Target target : targets) {
                 CacheLoad load = new CacheLoad(kind, memoryBytes);
-                caches.add(new Cache(load, new LoadGenerator(target, load)));
+                caches.add(new Cache(load, new LoadGenerator(target, load, Clients.SHARED)));
             }
             play(caches, 0, WARM_UP_PERIODS);
             caches.forEach(each -> each.generator.takeFigures());

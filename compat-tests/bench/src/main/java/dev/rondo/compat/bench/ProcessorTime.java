@@ -6,7 +6,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,6 +31,37 @@ final class ProcessorTime {
     /** Servers are idle if they use less than this share of one core. */
     private static final double IDLE_SHARE = 0.15;
 
+    /** The processor time of some processes in a span of time. Compilers and collector are those of JVMs. */
+    record Use(double seconds, double compilerSeconds, double collectorSeconds) {
+        /** The counters of threads and processes are rounded apart, so the difference could be below 0. */
+        double restSeconds() {
+            return Math.max(0, seconds - compilerSeconds - collectorSeconds);
+        }
+
+        Use plus(Use other) {
+            return new Use(
+                    seconds + other.seconds,
+                    compilerSeconds + other.compilerSeconds,
+                    collectorSeconds + other.collectorSeconds);
+        }
+    }
+
+    /** The counters at one moment. Each thread has its own entry, since a JVM ends threads that it does not need. */
+    record Reading(double seconds, Map<Path, Double> compilers, Map<Path, Double> collectors) {
+        Use since(Reading earlier) {
+            return new Use(
+                    seconds - earlier.seconds,
+                    growth(earlier.compilers, compilers),
+                    growth(earlier.collectors, collectors));
+        }
+
+        private static double growth(Map<Path, Double> before, Map<Path, Double> after) {
+            return after.entrySet().stream()
+                    .mapToDouble(thread -> thread.getValue() - before.getOrDefault(thread.getKey(), 0.0))
+                    .sum();
+        }
+    }
+
     private ProcessorTime() {}
 
     /** Waits until the servers are idle. After many writes, a JVM may go on collecting garbage for a while. */
@@ -37,23 +71,18 @@ final class ProcessorTime {
         }
     }
 
-    /**
-     * Like {@link #awaitIdle}, but faster and less sure. It gives up after two seconds, since some servers spin. It
-     * also waits for children, because their time shows only when they have ended.
-     */
+    /** Like the other method, for up to two seconds. */
     static void awaitIdleBriefly(List<ServerProcess> servers) {
-        long endNs = System.nanoTime() + BRIEF_TIMEOUT.toNanos();
-        boolean isIdle = false;
-        while (!isIdle && System.nanoTime() - endNs < 0) {
-            isIdle = becomesIdle(servers, BRIEF_PERIOD, BRIEF_PERIOD)
-                    && servers.stream().noneMatch(ProcessorTime::hasChildren);
-        }
+        awaitIdleBriefly(servers, BRIEF_TIMEOUT);
     }
 
-    private static boolean hasChildren(ServerProcess server) {
-        return ProcessHandle.of(server.pid())
-                .flatMap(process -> process.children().findAny())
-                .isPresent();
+    /** Like {@link #awaitIdle}, but faster and less sure. It gives up in silence, since some servers spin. */
+    static void awaitIdleBriefly(List<ServerProcess> servers, Duration timeout) {
+        long endNs = System.nanoTime() + timeout.toNanos();
+        boolean isIdle = false;
+        while (!isIdle && System.nanoTime() - endNs < 0) {
+            isIdle = becomesIdle(servers, BRIEF_PERIOD, BRIEF_PERIOD);
+        }
     }
 
     private static boolean becomesIdle(List<ServerProcess> servers, Duration period, Duration timeout) {
@@ -72,46 +101,71 @@ final class ProcessorTime {
         return false;
     }
 
-    /** The time of the servers, and of their children that have ended. redis-server forks to write its files. */
+    /** The time of the servers and of their children. redis-server forks to write its files. */
     static double secondsOf(List<ServerProcess> servers) {
+        List<ProcessHandle> descendants = ProcessHandle.current().descendants().toList();
         return servers.stream()
-                .mapToDouble(server -> seconds(Long.toString(server.pid())))
+                .mapToDouble(server -> secondsWithChildren(server.pid(), descendants))
                 .sum();
+    }
+
+    /**
+     * Linux adds the time of a child to its parent only when the child has ended. So the running children must count
+     * too. Otherwise all their time would belong to the turn in which they end.
+     */
+    private static double secondsWithChildren(long pid, List<ProcessHandle> candidates) {
+        while (true) {
+            double ended = sum(stat(pid), USER_OF_CHILDREN, SYSTEM_OF_CHILDREN);
+            double running = candidates.stream()
+                    .filter(each ->
+                            each.parent().filter(parent -> parent.pid() == pid).isPresent())
+                    .flatMap(child -> statIfRunning(Path.of("/proc/" + child.pid())).stream())
+                    .mapToDouble(line -> sum(line, USER, SYSTEM))
+                    .sum();
+            String line = stat(pid);
+            if (sum(line, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN) == ended) { // no child has ended meanwhile
+                return sum(line, USER, SYSTEM) + ended + running;
+            }
+        }
     }
 
     /** The time of this process, and of the programs that it has started and that have ended. */
     static double secondsOfLoad() {
-        return seconds("self");
+        return sum(stat(ProcessHandle.current().pid()), USER, SYSTEM, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN);
     }
 
-    /** The time of the threads of the JIT compilers; 0 for servers without a JVM. */
-    static double secondsOfCompilers(List<ServerProcess> servers) {
-        double sum = 0;
+    /** Like {@link #secondsOf}, with the threads of compilers and collectors. {@link Stage} knows their names. */
+    static Reading read(List<ServerProcess> servers) {
+        Reading reading = new Reading(secondsOf(servers), new HashMap<>(), new HashMap<>());
         for (ServerProcess server : servers) {
             try (Stream<Path> threads = Files.list(Path.of("/proc/" + server.pid(), "task"))) {
-                sum += threads.mapToDouble(ProcessorTime::secondsIfCompiler).sum();
+                threads.forEach(thread -> statIfRunning(thread).ifPresent(line -> addThread(thread, line, reading)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
-        return sum;
+        return reading;
     }
 
-    private static double secondsIfCompiler(Path thread) {
-        try {
-            String line = Files.readString(thread.resolve("stat"));
-            return line.contains("Compiler") ? sum(line, USER, SYSTEM) : 0;
-        } catch (IOException ended) {
-            return 0;
+    private static void addThread(Path thread, String line, Reading reading) {
+        Stage stage = Stage.of(List.of("[" + line.substring(line.indexOf('(') + 1, line.lastIndexOf(')'))));
+        if (stage == Stage.COMPILER) {
+            reading.compilers.put(thread, sum(line, USER, SYSTEM));
+        } else if (stage == Stage.COLLECTOR) {
+            reading.collectors.put(thread, sum(line, USER, SYSTEM));
         }
     }
 
-    private static double seconds(String process) {
+    private static String stat(long pid) {
+        return statIfRunning(Path.of("/proc/" + pid))
+                .orElseThrow(() -> new IllegalStateException("the process " + pid + " has ended"));
+    }
+
+    private static Optional<String> statIfRunning(Path processOrThread) {
         try {
-            String line = Files.readString(Path.of("/proc", process, "stat"));
-            return sum(line, USER, SYSTEM, USER_OF_CHILDREN, SYSTEM_OF_CHILDREN);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return Optional.of(Files.readString(processOrThread.resolve("stat")));
+        } catch (IOException ended) {
+            return Optional.empty();
         }
     }
 

@@ -4,25 +4,29 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
-/** Prints the results as tables in Markdown, row by row. For one thread. */
+/** Prints the results as tables in Markdown, row by row, and collects the bars of the chart. For one thread. */
 final class Report {
     private static final List<String> COLUMNS = List.of(
-            "load",
             "server",
             "requests/s",
-            "ratio",
+            "Rondo's ratio",
             "processor time, us",
-            "ratio",
+            "Rondo's ratio",
+            "compilers, us",
+            "collector, us",
+            "the rest, us",
             "p99.9, ms",
             "slowest, ms",
             "hits, %",
             "peak size, MB",
             "generator, cores",
+            "other servers, cores",
             "warm-up, s");
 
     private final PrintStream out;
-    private final List<List<String>> summary = new ArrayList<>();
+    private final List<Chart.Bar> bars = new ArrayList<>();
     private List<String> columns = List.of();
 
     Report(PrintStream out) {
@@ -43,50 +47,55 @@ final class Report {
         out.println("| " + String.join(" | ", cells) + " |");
     }
 
-    /** Prints a row for each result, with ratios to the first one. */
-    void add(String load, List<Contest.Result> results) {
-        table(COLUMNS);
-        Contest.Result base = results.get(0);
-        for (Contest.Result each : results) {
-            boolean isBase = each.equals(base);
-            row(List.of(
-                    isBase ? load : "",
-                    each.name(),
-                    number(each.perSecond(), 0),
-                    isBase ? "" : ratio(each.perSecond(), base.perSecond()),
-                    number(each.serverUs(), 2),
-                    isBase ? "" : ratio(each.serverUs(), base.serverUs()),
-                    number(each.figures().p999Ms(), 1),
-                    number(each.figures().slowestMs(), 0),
-                    number(each.figures().hitPercent(), 1),
-                    number((double) each.peakMegabytes(), 0),
-                    number(each.generatorCores(), 2),
-                    each.warmUp()));
+    /** Prints a sentence between tables. */
+    void note(String sentence) {
+        columns = List.of();
+        out.println();
+        out.println(sentence);
+    }
+
+    /** Prints a row for each result. The last result is Rondo's, and the rows of the others have its ratios to them. */
+    void add(Form form, String load, List<Result> results) {
+        table(Stream.concat(Stream.of(form.title()), COLUMNS.stream()).toList());
+        Result rondo = results.get(results.size() - 1);
+        row(cells(load, rondo, "", ""));
+        for (Result other : results.subList(0, results.size() - 1)) {
+            Ratio speed = Ratio.of(rondo, other, Work::perSecond);
+            row(cells("", other, text(speed), text(Ratio.of(rondo, other, Work::serverUs))));
+            bars.add(new Chart.Bar(form.title(), load, other.name(), speed));
         }
     }
 
-    /** Like {@link #add}, for a load of applications. The summary compares its last result with the first one. */
-    void addWithSummary(String load, List<Contest.Result> results) {
-        add(load, results);
-        Contest.Result peer = results.get(0);
-        Contest.Result rondo = results.get(results.size() - 1);
-        summary.add(List.of(
+    private static List<String> cells(String load, Result result, String speedRatio, String timeRatio) {
+        Work work = result.total();
+        ProcessorTime.Use use = work.server();
+        return List.of(
                 load,
-                ratio(rondo.perSecond(), peer.perSecond()),
-                pair(rondo.figures().p999Ms(), peer.figures().p999Ms(), 1),
-                pair((double) rondo.peakMegabytes(), (double) peer.peakMegabytes(), 0),
-                pair(rondo.figures().hitPercent(), peer.figures().hitPercent(), 1)));
+                result.name(),
+                number(work.perSecond(), 0),
+                speedRatio,
+                number(work.serverUs(), 1),
+                timeRatio,
+                number(work.usPerRequest(use.compilerSeconds()), 1),
+                number(work.usPerRequest(use.collectorSeconds()), 1),
+                number(work.usPerRequest(use.restSeconds()), 1),
+                number(result.figures().p999Ms(), 1),
+                number(result.figures().slowestMs(), 0),
+                number(result.figures().hitPercent(), 1),
+                number((double) result.peakMegabytes(), 0),
+                number(work.generatorSeconds() / work.seconds(), 2),
+                number(work.othersSeconds() / work.seconds(), 2),
+                result.warmUp());
     }
 
-    void printSummary(String peer) {
-        if (!summary.isEmpty()) {
-            table(List.of("Rondo / " + peer, "throughput", "p99.9, ms", "peak size of a process, MB", "hits, %"));
-            summary.forEach(this::row);
-        }
+    List<Chart.Bar> bars() {
+        return List.copyOf(bars);
     }
 
-    private static String pair(double figure, double other, int decimals) {
-        return Double.isNaN(figure) ? "" : number(figure, decimals) + " / " + number(other, decimals);
+    static String text(Ratio ratio) {
+        String noise = ratio.hasNoise() ? " (" + number(ratio.low(), 2) + " to " + number(ratio.high(), 2) + ")" : "";
+        String value = number(ratio.value(), 2);
+        return (ratio.isTie() ? "**tie:** " + value : "**" + value + "**") + noise;
     }
 
     static String ratio(double figure, double base) {

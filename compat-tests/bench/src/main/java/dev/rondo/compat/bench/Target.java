@@ -1,29 +1,39 @@
 package dev.rondo.compat.bench;
 
-import dev.rondo.compat.testkit.RondoCluster;
 import dev.rondo.compat.testkit.ServerProcess;
+import dev.rondo.compat.testkit.resp.Reply;
 import java.util.List;
+import java.util.function.IntSupplier;
 
 /**
- * A server or a cluster, and the way to it. Closing it ends its processes.
+ * A running server or cluster, and the way to it. Closing it ends its processes.
  *
- * @param ports one port for all keys, or the port of each slot
+ * @param port where clients connect now: the primary or leader, or any node of a sharded cluster
  */
-record Target(String name, List<ServerProcess> processes, List<Integer> ports) implements AutoCloseable {
+record Target(
+        String name,
+        List<ServerProcess> processes,
+        Protocol protocol,
+        IntSupplier port,
+        Confirmation confirmation,
+        Runnable end)
+        implements AutoCloseable {
+    static final String HOST = "127.0.0.1";
+
+    enum Protocol {
+        /** RESP, with all keys at one port. */
+        PLAIN,
+        /** RESP, for clients that know the slots. */
+        CLUSTER,
+        ETCD
+    }
+
     static Target of(String name, ServerProcess server) {
-        return new Target(name, List.of(server), List.of(server.port()));
+        return new Target(name, List.of(server), Protocol.PLAIN, server::port, Confirmation.NONE, server::close);
     }
 
-    /** For clients that know the slots. */
-    static Target direct(String name, RondoCluster cluster) {
-        return new Target(
-                name,
-                cluster.nodes(),
-                cluster.owners().stream().map(owners -> owners.get(0).port()).toList());
-    }
-
-    static Target gateway(String name, RondoCluster cluster) {
-        return new Target(name, cluster.nodes(), List.of(RondoCluster.gatewayOf(cluster.node(0))));
+    Target throughPlainPort(int other) {
+        return new Target(name, processes, Protocol.PLAIN, () -> other, confirmation, end);
     }
 
     /** The first process. */
@@ -31,17 +41,27 @@ record Target(String name, List<ServerProcess> processes, List<Integer> ports) i
         return processes.get(0);
     }
 
-    /** The peak size of the largest process since its start. */
+    /** Deletes all keys, and sets the eviction policy. Nothing for etcd, whose loads all have the same keys. */
+    void reset(String policy) {
+        if (protocol == Protocol.ETCD) {
+            return;
+        }
+        for (ServerProcess process : processes) {
+            process.ask("FLUSHALL"); // replicas refuse it, and get it from their primaries
+            Reply reply = process.ask("CONFIG", "SET", "maxmemory-policy", policy);
+            if (reply.isError()) {
+                throw new IllegalStateException(process + " refuses " + policy + ": " + reply);
+            }
+        }
+    }
+
+    /** The sum of the peak sizes of the processes since their start. */
     long peakMegabytes() {
-        return processes.stream()
-                        .mapToLong(ServerProcess::peakResidentBytes)
-                        .max()
-                        .orElseThrow()
-                >> 20;
+        return processes.stream().mapToLong(ServerProcess::peakResidentBytes).sum() >> 20;
     }
 
     @Override
     public void close() {
-        ServerProcess.closeAll(processes);
+        end.run();
     }
 }

@@ -2,13 +2,16 @@ package dev.rondo.compat.bench;
 
 import dev.rondo.server.resp.Ascii;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /** Writes requests and reads replies in RESP2. It skips values without a copy, so that it costs little. Stateless. */
 final class Wire {
+    /** The size of the largest request without its value. */
+    static final int MAX_WORDS_BYTES = 1000;
     /** The size of the largest request or reply. */
-    static final int MAX_MESSAGE_BYTES = Load.MAX_VALUE_BYTES + 1000;
+    static final int MAX_MESSAGE_BYTES = Load.MAX_VALUE_BYTES + MAX_WORDS_BYTES;
 
     static final int INCOMPLETE = -1;
 
@@ -21,6 +24,11 @@ final class Wire {
     }
 
     private Wire() {}
+
+    /** The value that a request of this size has. */
+    static byte[] value(int bytes) {
+        return Arrays.copyOf(VALUE, bytes);
+    }
 
     static void write(Load.Request request, ByteBuffer out) {
         header('*', request.words().size() + Integer.signum(request.valueBytes()), out);

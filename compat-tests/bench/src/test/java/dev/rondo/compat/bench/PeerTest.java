@@ -20,7 +20,10 @@ class PeerTest {
         install(first, "redis-server", "Redis server v=7.0.15 sha=0");
         install(second, "valkey-server", "Valkey server v=10.0.1 sha=0");
 
-        assertEquals("Redis 7.0.15", Peer.newestIn(first + ":/missing").name());
-        assertEquals("Valkey 10.0.1", Peer.newestIn(first + ":" + second).name());
+        assertEquals(
+                "Redis 7.0.15", Peer.newestIn(first + ":/missing").orElseThrow().name());
+        assertEquals(
+                "Valkey 10.0.1",
+                Peer.newestIn(first + ":" + second).orElseThrow().name());
     }
 }

@@ -128,11 +128,6 @@ public final class RondoCluster implements AutoCloseable {
         return cluster.start(heaps.size());
     }
 
-    /** Like {@link #startWithGateways}, with the JVM flags of the launcher. For benchmarks. */
-    public static RondoCluster startWithGatewaysAsUsersDo(int size, String... directives) {
-        return startWithSecondPorts(RondoNodes::launchAsUsersDo, "--gateway-port", size, directives);
-    }
-
     /** Like {@link #start}, with a replica port on each node. {@link #replicaPortOf} tells it. */
     public static RondoCluster startWithReplicaPorts(int size, String... directives) {
         return startWithSecondPorts(RondoNodes::launch, "--replica-port", size, directives);

@@ -1,5 +1,6 @@
 package dev.rondo.server.command;
 
+import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
@@ -270,6 +271,11 @@ public abstract sealed class Invocation permits Call {
     /** Whether the node is part of a cluster. */
     public boolean isCluster() {
         return cluster;
+    }
+
+    /** Maximum sizes up to which collections use their compact encodings. */
+    public Limits limits() {
+        return databases.limits();
     }
 
     public Databases databases() {

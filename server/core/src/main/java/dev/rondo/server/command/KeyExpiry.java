@@ -16,9 +16,9 @@ public final class KeyExpiry {
 
     /** Sets the expiry, in Unix milliseconds. */
     public static void set(Call call, Entry entry, long atMs) {
-        call.expireAt(entry, atMs);
-        call.event(EventClass.GENERIC, "expire", entry);
-        call.propagate(PEXPIREAT, entry.name(), Ascii.decimal(atMs));
+        call.keys().expireAt(entry, atMs);
+        call.events().publish(EventClass.GENERIC, "expire", entry);
+        call.effects().propagate(PEXPIREAT, entry.name(), Ascii.decimal(atMs));
     }
 
     /** Removes the expiry; false if there is none. */
@@ -26,9 +26,9 @@ public final class KeyExpiry {
         if (!entry.hasExpiry()) {
             return false;
         }
-        call.expireAt(entry, Entry.NO_EXPIRY);
-        call.event(EventClass.GENERIC, "persist", entry);
-        call.propagate(PERSIST, entry.name());
+        call.keys().expireAt(entry, Entry.NO_EXPIRY);
+        call.events().publish(EventClass.GENERIC, "persist", entry);
+        call.effects().propagate(PERSIST, entry.name());
         return true;
     }
 

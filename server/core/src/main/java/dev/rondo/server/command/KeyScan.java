@@ -85,7 +85,7 @@ public final class KeyScan {
                 Long next = call.servedSlots().in(slot, locked -> {
                     long end = scan.walk(start, cursor -> locked.scan(cursor, visitor), BUCKETS_PER_LOCK);
                     if (!locked.isOccupied() || locked.isHalfDone()) { // a reserved slot must not change
-                        expired.forEach(key -> call.peek(locked, key));
+                        expired.forEach(key -> call.keys().peek(locked, key));
                     }
                     expired.clear();
                     return end;

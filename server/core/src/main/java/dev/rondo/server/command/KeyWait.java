@@ -69,7 +69,7 @@ public record KeyWait(
 
                 @Override
                 public void take(Call call, byte[] key) {
-                    Entry entry = call.write(key);
+                    Entry entry = call.keys().write(key);
                     if (entry != null) {
                         pop(call, entry);
                     }
@@ -85,7 +85,7 @@ public record KeyWait(
      */
     public boolean take(Call call) {
         for (byte[] key : keys) {
-            Entry entry = call.write(key);
+            Entry entry = call.keys().write(key);
             if (entry != null) {
                 if (!taker.isReady(entry)) {
                     throw CommandException.wrongType();

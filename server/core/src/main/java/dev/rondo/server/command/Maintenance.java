@@ -40,6 +40,15 @@ public final class Maintenance {
         }
     }
 
+    /**
+     * Whether this node makes these changes in a slot. A replica gets them as effects. A write
+     * makes them even if its term has just ended, or it would add a second entry beside an expired one.
+     */
+    public boolean isAllowed(Slot home) {
+        return home.isPrimary()
+                && (!call.databases().keepsExpired() || call.spec().is(Flag.WRITE));
+    }
+
     /** Takes room for names of this size in the effect of a change that can wait. Returns false if it must wait. */
     public boolean takeRoom(long nameBytes) {
         return budget.tryMaintain(nameBytes + DEL.length);
@@ -64,23 +73,23 @@ public final class Maintenance {
     /** Removes an expired entry, after the caller has got room for that. This node must be the primary of the slot. */
     public void remove(Slot home, Entry entry) {
         byte[] key = entry.key();
-        call.changing(home);
+        call.effects().changing(home);
         home.remove(entry, entry.version());
         home.listeners().expired(key, call.callerOrNull());
         call.stats().expired++;
-        call.event(EventClass.EXPIRED, "expired", home, entry);
-        call.addMaintenance(home, entry, DEL, entry.name());
+        call.events().publish(EventClass.EXPIRED, "expired", home, entry);
+        call.effects().addMaintenance(home, entry, DEL, entry.name());
     }
 
     /** Evicts an entry to make room for others. This node must be the primary of the slot. */
     public void evict(Slot home, Entry entry) {
         byte[] key = entry.key();
-        call.changing(home);
+        call.effects().changing(home);
         home.remove(entry, entry.version());
         home.listeners().touched(key);
         call.stats().evicted++;
-        call.event(EventClass.EVICTED, "evicted", home, entry);
-        call.addMaintenance(home, entry, DEL, entry.name());
+        call.events().publish(EventClass.EVICTED, "evicted", home, entry);
+        call.effects().addMaintenance(home, entry, DEL, entry.name());
     }
 
     /**
@@ -88,11 +97,11 @@ public final class Maintenance {
      * command.
      */
     public void completed(Entry entry) {
-        Slot home = call.slotOf(entry);
+        Slot home = call.keys().slotOf(entry);
         home.changed(entry);
         home.listeners().touched(entry.key(), call.callerOrNull());
         if (!call.isApplying()) {
-            call.addMaintenance(home, entry, call.arguments());
+            call.effects().addMaintenance(home, entry, call.arguments());
         }
     }
 
@@ -116,7 +125,7 @@ public final class Maintenance {
     }
 
     private boolean removeParts(Slot home, Entry entry) {
-        call.changing(home);
+        call.effects().changing(home);
         home.changing(entry);
         ((TypeDefinition<?>) entry.type()).removeExpiredParts(call, home, entry);
         return !((Value) entry.value()).isEmpty();
@@ -129,13 +138,13 @@ public final class Maintenance {
      * @param effect the command that removes the same parts on a replica
      */
     public void removedParts(Slot home, Entry entry, EventClass of, String event, List<byte[]> parts, byte[][] effect) {
-        call.addMaintenance(home, entry, effect);
+        call.effects().addMaintenance(home, entry, effect);
         call.stats().expiredParts += parts.size();
         home.changed(entry);
-        call.event(of, event, home, entry, parts);
+        call.events().publish(of, event, home, entry, parts);
         if (((Value) entry.value()).isEmpty()) {
             home.remove(entry, entry.version());
-            call.event(EventClass.GENERIC, "del", home, entry);
+            call.events().publish(EventClass.GENERIC, "del", home, entry);
         }
         home.listeners().touched(entry.key(), call.callerOrNull());
     }

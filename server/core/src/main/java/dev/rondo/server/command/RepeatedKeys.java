@@ -28,7 +28,9 @@ public final class RepeatedKeys {
         long repeatedBytes = 0;
         for (int i = from; i < to; i++) {
             byte[] key = call.argument(i);
-            Entry repeated = times.merge(new Key(key), 1, Integer::sum) > FREE_TIMES ? call.peek(key) : null;
+            Entry repeated = times.merge(new Key(key), 1, Integer::sum) > FREE_TIMES
+                    ? call.keys().peek(key)
+                    : null;
             repeatedBytes += repeated == null ? 0 : Footprint.of(repeated);
             if (repeatedBytes > MAX_BYTES) {
                 throw new CommandException("ERR too much work: the request names the same keys too often");

@@ -3,6 +3,7 @@ package dev.rondo.server.command;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
 import java.lang.invoke.VarHandle;
@@ -189,6 +190,43 @@ public final class ServedSlots {
         CommandGroup group = call.group();
         if (group != null) {
             group.keep(each);
+        }
+    }
+
+    // ---- changes of whole slots ----
+
+    /** Swaps the keys of two slots. Both must be locked and must have passed {@link #checkVacant}. */
+    public void swap(Slot one, Slot other) {
+        keep(one);
+        keep(other);
+        one.swap(other);
+        call.effects().markDirty();
+    }
+
+    /**
+     * Removes every key of a locked slot. The command must call {@link #flushed} at its end to notify clients that
+     * cache keys.
+     */
+    public void clear(Slot each) {
+        each.flush(call.effects().stamp(each), !call.isApplying());
+        call.effects().markDirty();
+    }
+
+    /** Like {@link #clear}, in a sharded cluster and with the effect: for all databases, or for the selected one. */
+    public void flush(Slot each, boolean allDatabases) {
+        if (allDatabases) {
+            clear(each);
+        } else {
+            SelectiveRemoval.flush(each, call.prefix(), call.effects().stamp(each), true);
+            call.effects().markDirty();
+        }
+        call.effects().addFlush(each, allDatabases);
+    }
+
+    /** Notifies clients that cache keys that every key is gone. */
+    public void flushed() {
+        if (!call.isApplying()) {
+            call.databases().tracking().flushed(call.callerOrNull());
         }
     }
 }

@@ -97,7 +97,7 @@ public final class CommandRunner {
         } catch (CommandException e) {
             reply.error(e.getMessage());
         }
-        call.collectEffects();
+        call.effects().collect();
         return Ascii.string(reply.toByteArray());
     }
 }

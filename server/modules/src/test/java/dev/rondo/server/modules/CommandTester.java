@@ -145,8 +145,8 @@ public final class CommandTester {
 
     /** Stores a value at the primary, and a copy at the replica. */
     public void put(String key, Object value) {
-        replica.locked(call -> call.set(key.getBytes(UTF_8), DataType.copy(value)));
-        primary.locked(call -> call.set(key.getBytes(UTF_8), value));
+        replica.locked(call -> call.keys().set(key.getBytes(UTF_8), DataType.copy(value)));
+        primary.locked(call -> call.keys().set(key.getBytes(UTF_8), value));
     }
 
     private Executable checkAfterChange(byte[] key) {
@@ -160,7 +160,7 @@ public final class CommandTester {
                 Object loaded = DumpPayload.parse(DumpPayload.of(value), types);
                 assertEquals(digest, Digest.of(loaded), "DUMP and RESTORE");
                 if (digest % 2 == 0) {
-                    replica.locked(call -> call.set(key, loaded));
+                    replica.locked(call -> call.keys().set(key, loaded));
                 }
             }
         };
@@ -245,7 +245,7 @@ public final class CommandTester {
                 }
                 return action.apply(call);
             } finally {
-                call.releaseRoom();
+                call.memory().release();
                 slot.unlock();
             }
         }
@@ -271,7 +271,7 @@ public final class CommandTester {
                     on.reply().truncate(0);
                     on.reply().error(e.getMessage());
                 }
-                on.collectEffects();
+                on.effects().collect();
                 on.commit();
                 return on.reply();
             });

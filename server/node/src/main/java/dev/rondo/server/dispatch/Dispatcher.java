@@ -561,7 +561,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         int place = prefetcher.placeOf(key);
         boolean isKnown = place != Prefetcher.NOWHERE;
         Slot slot = call.keyspace().slot(isKnown ? prefetcher.slotAt(place) : KeySlot.of(key));
-        call.hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
+        call.keys().hashed(key, isKnown ? prefetcher.hashAt(place) : HashTable.hash(key));
         slot.lock();
         try {
             long beginNs = runtime.nanoTime();

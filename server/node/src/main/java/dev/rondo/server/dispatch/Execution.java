@@ -120,16 +120,16 @@ final class Execution {
             boolean wasCut = reply.isCut(); // by an earlier command of the transaction
             runBody(body, replyStart);
             if (!wasCut) {
-                call.replaceCutReply(spec, replyStart);
+                call.memory().replaceCutReply(spec, replyStart);
             }
-            call.collectEffects();
+            call.effects().collect();
             if (spec.is(Flag.READONLY)) {
                 remember(spec);
             }
         } catch (RetryCommandException e) {
             throw e;
         } catch (RuntimeException | Error e) {
-            call.abortChanges();
+            call.effects().abort();
             reply.truncate(replyStart);
             reply.error(Faults.report(arguments, e));
         }
@@ -165,13 +165,13 @@ final class Execution {
     private void runBody(CommandSpec.Body body, int replyStart) {
         try {
             quarantine.check(call);
-            call.requireRoomInGroup();
+            call.memory().requireRoomInGroup();
             body.run(call);
         } catch (CommandException e) {
             call.reply().truncate(replyStart);
             call.reply().error(e.getMessage());
         } finally {
-            call.releaseRoom();
+            call.memory().release();
         }
     }
 

@@ -96,9 +96,9 @@ final class KeyWaits {
         client.connection().block(blocked::leave);
         client.blocked(blocked);
         for (byte[] key : wait.keys()) {
-            call.slotOf(key).listeners().join(call.stored(key), blocked);
+            call.keys().slotOf(key).listeners().join(call.stored(key), blocked);
             if (wait.taker().dependsOnTime()) {
-                Entry entry = present(call.slotOf(key), call.stored(key), call.nowMs());
+                Entry entry = present(call.keys().slotOf(key), call.stored(key), call.nowMs());
                 blocked.remindAt(entry == null ? KeyWait.NEVER : wait.taker().readyAtMs(entry), node.clock());
             }
         }
@@ -337,10 +337,10 @@ final class KeyWaits {
         call.command(blocked.spec(), blocked.arguments());
         try {
             takeOrRefuse(blocked, key, nowMs);
-            call.replaceCutReply(blocked.spec(), 0);
-            call.collectEffects();
+            call.memory().replaceCutReply(blocked.spec(), 0);
+            call.effects().collect();
         } catch (RuntimeException | Error e) { // the client is claimed, and must get an answer
-            call.abortChanges();
+            call.effects().abort();
             reply.reset();
             reply.error(Faults.report(blocked.arguments(), e));
         } finally {

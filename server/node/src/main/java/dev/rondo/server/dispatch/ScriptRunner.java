@@ -198,7 +198,7 @@ public final class ScriptRunner {
         } catch (OtherLaneException e) {
             moves = true;
         } catch (RuntimeException | Error e) {
-            call.abortChanges();
+            call.effects().abort();
             reply.reset();
             reply.error(Faults.report(request.arguments(), e));
         }

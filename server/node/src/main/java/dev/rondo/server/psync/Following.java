@@ -139,7 +139,7 @@ public final class Following implements AutoCloseable {
         String text = next == null ? "" : next.text();
         call.databases().source(text);
         if (isInGroup) {
-            call.propagate(locked, REPLICAOF, STATE, Ascii.bytes(text));
+            call.effects().propagate(locked, REPLICAOF, STATE, Ascii.bytes(text));
         }
     }
 

@@ -199,10 +199,10 @@ final class SourceApplier {
         } catch (CommandException e) {
             reply.error(e.getMessage());
         } catch (RuntimeException | Error e) {
-            call.abortChanges();
+            call.effects().abort();
             reply.error(Faults.report(command.arguments(), e));
         }
-        call.collectEffects();
+        call.effects().collect();
         call.stats().processed++;
         if (reply.hasError()) {
             failure = "the source has run " + command.name() + ", which fails here: " + reply.lastError();

@@ -4,6 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RedisModule;
@@ -59,14 +60,14 @@ public enum TapeType implements TypeDefinition<Tape> {
     private static void add(Call call) {
         List<Long> numbers =
                 IntStream.range(2, call.count()).mapToObj(call::longArgument).toList();
-        Entry entry = call.writeOrAdd(call.argument(1), Tape.class, Tape::new);
-        Call.valueOf(entry, Tape.class).numbers.addAll(numbers);
-        call.changed(entry, EventClass.MODULE, "tape.add");
+        Entry entry = call.keys().writeOrAdd(call.argument(1), Tape.class, Tape::new);
+        Entries.valueOf(entry, Tape.class).numbers.addAll(numbers);
+        call.keys().changed(entry, EventClass.MODULE, "tape.add");
         call.reply().ok();
     }
 
     private static void sum(Call call) {
-        Tape tape = call.read(call.argument(1), Tape.class);
+        Tape tape = call.keys().read(call.argument(1), Tape.class);
         call.reply().integer(tape == null ? 0 : tape.numbers.stream().reduce(0L, Long::sum));
     }
 }

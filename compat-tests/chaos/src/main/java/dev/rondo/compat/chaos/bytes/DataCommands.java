@@ -65,8 +65,8 @@ final class DataCommands {
             call.begin(null, databases.get(0), reply, NOW_MS);
             call.locked(slot, slot);
             call.command(Objects.requireNonNull(table.find("flushall")), FLUSHALL);
-            call.clear(slot);
-            call.collectEffects();
+            call.servedSlots().clear(slot);
+            call.effects().collect();
             call.commit();
         } finally {
             slot.unlock();
@@ -101,10 +101,10 @@ final class DataCommands {
             } catch (CommandException e) {
                 reply.error(e.getMessage());
             }
-            call.collectEffects();
+            call.effects().collect();
             call.commit();
         } finally {
-            call.releaseRoom();
+            call.memory().release();
             slot.unlock();
         }
         return reply.toByteArray();

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.encoding.ScoreText;
@@ -53,15 +54,15 @@ final class ArrayCommands {
 
     /** The array of the command's key. A missing key reads as an empty array. */
     static ArrayValue read(Call call) {
-        ArrayValue array = call.read(call.argument(1), ArrayValue.class);
+        ArrayValue array = call.keys().read(call.argument(1), ArrayValue.class);
         return array == null ? new ArrayValue() : array;
     }
 
     /** Changes the array of the command's key, and creates it if it is missing. Replies with the change's result. */
     static void change(Call call, ToLongFunction<ArrayValue> change) {
-        Entry entry = call.writeOrAdd(call.argument(1), ArrayValue.class, ArrayValue::new);
-        long result = change.applyAsLong(Call.valueOf(entry, ArrayValue.class));
-        call.changed(entry, EventClass.ARRAY, call.spec().name());
+        Entry entry = call.keys().writeOrAdd(call.argument(1), ArrayValue.class, ArrayValue::new);
+        long result = change.applyAsLong(Entries.valueOf(entry, ArrayValue.class));
+        call.keys().changed(entry, EventClass.ARRAY, call.spec().name());
         Indexes.reply(call.reply(), result);
     }
 
@@ -183,7 +184,7 @@ final class ArrayCommands {
     private static void setEach(Call call) {
         call.requireArity(call.count() % 2 == 0);
         long[] indexes = parseIndexes(call, 2);
-        call.requireRoom(indexes.length * ArrayValue.SLICE_BYTES);
+        call.memory().requireRoom(indexes.length * ArrayValue.SLICE_BYTES);
         change(call, array -> {
             long before = array.size();
             for (int i = 0; i < indexes.length; i++) {
@@ -196,18 +197,18 @@ final class ArrayCommands {
     private static void delete(Call call, int argumentsPerRange) {
         call.requireArity(call.count() % argumentsPerRange == 0);
         long[] ends = parseIndexes(call, 1);
-        Entry entry = call.write(call.argument(1), ArrayValue.class);
+        Entry entry = call.keys().write(call.argument(1), ArrayValue.class);
         if (entry == null) {
             call.reply().integer(0);
             return;
         }
-        ArrayValue array = Call.valueOf(entry, ArrayValue.class);
+        ArrayValue array = Entries.valueOf(entry, ArrayValue.class);
         long before = array.size();
         for (int i = 0; i < ends.length; i += argumentsPerRange) {
             array.remove(new Range(ends[i], ends[i + argumentsPerRange - 1]));
         }
         if (array.size() < before) {
-            call.changedOrEmptied(entry, EventClass.ARRAY, call.spec().name());
+            call.keys().changedOrEmptied(entry, EventClass.ARRAY, call.spec().name());
         }
         call.reply().integer(before - array.size());
     }

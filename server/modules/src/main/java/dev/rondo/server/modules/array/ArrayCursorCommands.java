@@ -10,6 +10,7 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.encoding.ObjectSize;
@@ -63,7 +64,7 @@ final class ArrayCursorCommands {
 
     /** Prepares a ring for another capacity: keeps only its newest elements, up to the first hole, from index 0 on. */
     private static void unwind(Call call, ArrayValue array, long maxKept) {
-        call.requireWorkingRoom(2 * maxKept * ObjectSize.REFERENCE);
+        call.memory().requireWorkingRoom(2 * maxKept * ObjectSize.REFERENCE);
         Deque<byte[]> kept = new ArrayDeque<>();
         long index = Long.remainderUnsigned(array.cursor(), array.length());
         while (kept.size() < maxKept) {
@@ -81,10 +82,10 @@ final class ArrayCursorCommands {
 
     private static void seek(Call call) {
         long index = Indexes.parseCursor(call.argument(2));
-        Entry entry = call.write(call.argument(1), ArrayValue.class);
+        Entry entry = call.keys().write(call.argument(1), ArrayValue.class);
         if (entry != null) {
-            Call.valueOf(entry, ArrayValue.class).seek(index);
-            call.changed(entry, EventClass.ARRAY, "arseek");
+            Entries.valueOf(entry, ArrayValue.class).seek(index);
+            call.keys().changed(entry, EventClass.ARRAY, "arseek");
         }
         call.reply().integer(entry == null ? 0 : 1);
     }

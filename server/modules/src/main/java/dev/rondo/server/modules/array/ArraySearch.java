@@ -146,7 +146,7 @@ final class ArraySearch {
 
     /** Searches in linear time (Knuth, Morris and Pratt, 1977). */
     private Predicate<byte[]> substring(byte[] wanted) {
-        call.requireWorkingRoom((long) Integer.BYTES * wanted.length);
+        call.memory().requireWorkingRoom((long) Integer.BYTES * wanted.length);
         int[] borders = new int[wanted.length];
         for (int i = 1; i < wanted.length; i++) {
             borders[i] = extend(wanted, borders, borders[i - 1], wanted[i]);
@@ -172,7 +172,7 @@ final class ArraySearch {
 
     private Predicate<byte[]> glob(byte[] pattern) {
         Glob glob = ignoresCase ? Arguments.toGlobIgnoringCase(pattern) : Arguments.toGlob(pattern);
-        call.requireWorkingRoom(glob.sizeBytes());
+        call.memory().requireWorkingRoom(glob.sizeBytes());
         return text -> {
             spend(Math.min(text.length, pattern.length) + glob.searchSteps(text));
             return glob.matches(text);
@@ -181,7 +181,7 @@ final class ArraySearch {
 
     private Predicate<byte[]> regex(byte[] pattern) {
         BoundedRegex regex = PosixRegex.compile(pattern, ignoresCase);
-        call.requireWorkingRoom(REGEX_BYTES_PER_SYMBOL * regex.size());
+        call.memory().requireWorkingRoom(REGEX_BYTES_PER_SYMBOL * regex.size());
         return text -> {
             spend(regex.size() * (text.length + 1L));
             return regex.isFoundIn(PosixRegex.textOf(text));

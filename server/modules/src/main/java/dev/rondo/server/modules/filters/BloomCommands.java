@@ -22,6 +22,7 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -75,11 +76,11 @@ final class BloomCommands {
     }
 
     private static BloomFilter read(Call call) {
-        return found(call.read(call.argument(1), BloomFilter.class), NOT_FOUND);
+        return found(call.keys().read(call.argument(1), BloomFilter.class), NOT_FOUND);
     }
 
     private static @Nullable Entry write(Call call) {
-        return call.write(call.argument(1), BloomFilter.class);
+        return call.keys().write(call.argument(1), BloomFilter.class);
     }
 
     private static void reserve(Call call) {
@@ -98,7 +99,7 @@ final class BloomCommands {
     private static int addItems(Call call, BloomOptions options) {
         Entry present = write(call);
         Entry entry = present == null ? options.create(call) : present;
-        BloomFilter filter = Call.valueOf(entry, BloomFilter.class);
+        BloomFilter filter = Entries.valueOf(entry, BloomFilter.class);
         List<byte[]> effect = effect(call, "BF.MADD");
         int withoutItems = effect.size();
         Work work = new Work(call);
@@ -120,20 +121,20 @@ final class BloomCommands {
             isFull = result == Insertion.FULL;
         }
         if (effect.size() > withoutItems) {
-            call.changed(entry);
+            call.keys().changed(entry);
             propagate(call, effect);
         }
         return at - options.firstItem();
     }
 
     private static Consumer<byte[]> lookUp(Call call) {
-        BloomFilter filter = valueOrNull(call.read(call.argument(1)), BloomFilter.class);
+        BloomFilter filter = valueOrNull(call.keys().read(call.argument(1)), BloomFilter.class);
         Work.admit(call, 1, item -> filter == null ? 0 : filter.steps());
         return item -> call.reply().bool(filter != null && filter.contains(item));
     }
 
     private static void card(Call call) {
-        BloomFilter filter = call.read(call.argument(1), BloomFilter.class);
+        BloomFilter filter = call.keys().read(call.argument(1), BloomFilter.class);
         call.reply().integer(filter == null ? 0 : filter.size());
     }
 
@@ -236,17 +237,17 @@ final class BloomCommands {
         if (entry == null) {
             require(cursor == DumpPosition.FIRST, NOT_FOUND);
             try {
-                call.set(call.argument(1), RedisBloom.ofHeader(chunk, bytes -> requireRoom(call, bytes)));
+                call.keys().set(call.argument(1), RedisBloom.ofHeader(chunk, bytes -> requireRoom(call, bytes)));
             } catch (RdbFormatException e) {
                 throw new CommandException(BAD_DATA);
             }
         } else {
-            List<Table> tables = tablesForChunks(Call.valueOf(entry, BloomFilter.class));
+            List<Table> tables = tablesForChunks(Entries.valueOf(entry, BloomFilter.class));
             require(cursor > 0 && cursor >= chunk.length, BAD_DATA);
             DumpPosition start =
                     found(DumpPosition.of(tables, cursor - chunk.length), "ERR invalid offset - no link found");
             require(start.tryWrite(chunk), "ERR invalid chunk - Too big for current filter");
-            call.changed(entry);
+            call.keys().changed(entry);
         }
         call.reply().ok();
     }
@@ -255,7 +256,7 @@ final class BloomCommands {
         require(write(call) == null, "BUSYKEY Target key name already exists.");
         requireRoom(call, call.argument(2).length);
         try {
-            call.set(call.argument(1), ValkeyBloom.ofPayload(call.argument(2)));
+            call.keys().set(call.argument(1), ValkeyBloom.ofPayload(call.argument(2)));
         } catch (RdbFormatException e) {
             throw new CommandException("ERR bloom object decoding failed");
         }

@@ -148,8 +148,9 @@ final class BloomOptions {
         require(shape.errorRate() > 0, "ERR could not create filter");
         require(shape.isValid(), "ERR Insufficient memory to create filter");
         requireRoom(call, shape.footprintBytes());
-        call.requireEffectRoom(call.argument(1), 1, 0);
-        Entry entry = call.set(call.argument(1), new BloomFilter(scheme, expansion, List.of(scheme.emptyLayer(shape))));
+        call.effects().requireRoom(call.argument(1), 1, 0);
+        Entry entry = call.keys()
+                .set(call.argument(1), new BloomFilter(scheme, expansion, List.of(scheme.emptyLayer(shape))));
         List<byte[]> effect = scheme instanceof ValkeyBloom valkey
                 ? effect(
                         call,

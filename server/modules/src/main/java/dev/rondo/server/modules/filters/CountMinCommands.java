@@ -18,6 +18,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.writing;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.keyspace.Entry;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,21 +42,21 @@ final class CountMinCommands {
     }
 
     private static CountMinSketch read(Call call, int index) {
-        return found(call.read(call.argument(index), CountMinSketch.class), MISSING);
+        return found(call.keys().read(call.argument(index), CountMinSketch.class), MISSING);
     }
 
     private static Entry write(Call call) {
-        return found(call.write(call.argument(1), CountMinSketch.class), MISSING);
+        return found(call.keys().write(call.argument(1), CountMinSketch.class), MISSING);
     }
 
     private static void initByDimensions(Call call) {
-        require(call.write(call.argument(1)) == null, PRESENT);
+        require(call.keys().write(call.argument(1)) == null, PRESENT);
         long width = integer(call, 2, 1, Long.MAX_VALUE, "CMS: invalid width");
         create(call, width, integer(call, 3, 1, Long.MAX_VALUE, "CMS: invalid depth"));
     }
 
     private static void initByProbability(Call call) {
-        require(call.write(call.argument(1)) == null, PRESENT);
+        require(call.keys().write(call.argument(1)) == null, PRESENT);
         double error = fraction(call, 2, "CMS: invalid overestimation value");
         float probability = (float) fraction(call, 3, "CMS: invalid prob value");
         // Each row halves the probability. Floats give the same depth as in Redis, so that sketches can be merged.
@@ -67,7 +68,7 @@ final class CountMinCommands {
         require(depth >= 1 && width <= Long.MAX_VALUE / depth, "CMS: invalid init arguments");
         require(Grid.fits(width, depth, CountMinSketch.CELL_BYTES), "CMS: Insufficient memory to create the key");
         requireRoom(call, Table.footprintBytes(width * depth * CountMinSketch.CELL_BYTES));
-        call.set(call.argument(1), new CountMinSketch(new Grid((int) width, (int) depth)));
+        call.keys().set(call.argument(1), new CountMinSketch(new Grid((int) width, (int) depth)));
         call.reply().ok();
     }
 
@@ -77,7 +78,7 @@ final class CountMinCommands {
         for (int at = 3; at < call.count(); at += 2) {
             require(integer(call, at, "CMS: Cannot parse number") >= 0, "CMS: Number cannot be negative");
         }
-        CountMinSketch sketch = Call.valueOf(entry, CountMinSketch.class);
+        CountMinSketch sketch = Entries.valueOf(entry, CountMinSketch.class);
         Work.admit(call, 2, sketch.grid()::steps);
         call.reply().array(call.count() / 2 - 1);
         for (int at = 2; at < call.count(); at += 2) {
@@ -88,7 +89,7 @@ final class CountMinCommands {
                 call.reply().integer(estimate);
             }
         }
-        call.changed(entry);
+        call.keys().changed(entry);
     }
 
     private static void query(Call call) {
@@ -99,13 +100,13 @@ final class CountMinCommands {
 
     private static void merge(Call call) {
         Entry entry = write(call);
-        CountMinSketch destination = Call.valueOf(entry, CountMinSketch.class);
+        CountMinSketch destination = Entries.valueOf(entry, CountMinSketch.class);
         try {
             destination.setToSum(terms(call, destination.grid()));
         } catch (ArithmeticException e) {
             throw new CommandException("CMS: MERGE overflow");
         }
-        call.changed(entry);
+        call.keys().changed(entry);
         call.reply().ok();
     }
 

@@ -23,6 +23,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.writing;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.encoding.FilterDefaults;
@@ -74,11 +75,11 @@ final class CuckooCommands {
     }
 
     private static CuckooFilter read(Call call) {
-        return found(call.read(call.argument(1), CuckooFilter.class), NOT_FOUND);
+        return found(call.keys().read(call.argument(1), CuckooFilter.class), NOT_FOUND);
     }
 
     private static @Nullable Entry write(Call call) {
-        return call.write(call.argument(1), CuckooFilter.class);
+        return call.keys().write(call.argument(1), CuckooFilter.class);
     }
 
     private static void reserve(Call call) {
@@ -113,8 +114,8 @@ final class CuckooCommands {
     private static Entry create(Call call, long capacity, int bucketSize, int iterations, int expansion) {
         CuckooShape shape = CuckooShape.forCapacity(capacity, bucketSize, iterations, expansion);
         requireRoom(call, Table.footprintBytes(shape.bytesOf(0)));
-        call.requireEffectRoom(call.argument(1), 1, 0);
-        Entry entry = call.set(call.argument(1), new CuckooFilter(shape));
+        call.effects().requireRoom(call.argument(1), 1, 0);
+        Entry entry = call.keys().set(call.argument(1), new CuckooFilter(shape));
         propagate(
                 call,
                 effect(
@@ -144,7 +145,7 @@ final class CuckooCommands {
                     defaults.cuckooIterations(),
                     defaults.cuckooExpansion());
         }
-        int layers = Call.valueOf(entry, CuckooFilter.class).layerCount();
+        int layers = Entries.valueOf(entry, CuckooFilter.class).layerCount();
         require(layers < defaults.cuckooMaxLayers() || call.mustObey(), "Maximum expansions reached");
         return entry;
     }
@@ -195,7 +196,7 @@ final class CuckooCommands {
     }
 
     private static void addItems(Call call, Entry entry, int firstItem, Mode mode, Consumer<Insertion> reply) {
-        CuckooFilter filter = Call.valueOf(entry, CuckooFilter.class);
+        CuckooFilter filter = Entries.valueOf(entry, CuckooFilter.class);
         List<byte[]> effect = effect(call, "CF.INSERT", "ITEMS");
         int withoutItems = effect.size();
         Work work = new Work(call);
@@ -214,37 +215,37 @@ final class CuckooCommands {
             reply.accept(result);
         }
         if (effect.size() > withoutItems) {
-            call.changed(entry);
+            call.keys().changed(entry);
             propagate(call, effect);
         }
     }
 
     private static Consumer<byte[]> lookUp(Call call) {
-        CuckooFilter filter = valueOrNull(call.read(call.argument(1)), CuckooFilter.class);
+        CuckooFilter filter = valueOrNull(call.keys().read(call.argument(1)), CuckooFilter.class);
         Work.admit(call, 1, item -> filter == null ? 0 : filter.stepsToCount());
         return item -> call.reply().bool(filter != null && filter.count(item) > 0);
     }
 
     private static void count(Call call) {
-        CuckooFilter filter = valueOrNull(call.read(call.argument(1)), CuckooFilter.class);
+        CuckooFilter filter = valueOrNull(call.keys().read(call.argument(1)), CuckooFilter.class);
         call.reply().integer(filter == null ? 0 : filter.count(call.argument(2)));
     }
 
     private static void delete(Call call) {
-        Entry entry = call.write(call.argument(1));
+        Entry entry = call.keys().write(call.argument(1));
         boolean isDeleted =
                 found(valueOrNull(entry, CuckooFilter.class), "Not found").delete(call.argument(2));
         if (isDeleted) {
-            call.changed(Objects.requireNonNull(entry));
+            call.keys().changed(Objects.requireNonNull(entry));
         }
         call.reply().bool(isDeleted);
     }
 
     private static void compact(Call call) {
-        Entry entry = call.write(call.argument(1));
+        Entry entry = call.keys().write(call.argument(1));
         found(valueOrNull(entry, CuckooFilter.class), "Cuckoo filter was not found")
                 .compact();
-        call.changed(Objects.requireNonNull(entry));
+        call.keys().changed(Objects.requireNonNull(entry));
         call.reply().ok();
     }
 
@@ -292,16 +293,16 @@ final class CuckooCommands {
             require(write(call) == null, EXISTS);
             require(chunk.length == CuckooFilter.HEADER_BYTES, "Invalid header");
             try {
-                call.set(call.argument(1), CuckooFilter.ofHeader(chunk, bytes -> requireRoom(call, bytes)));
+                call.keys().set(call.argument(1), CuckooFilter.ofHeader(chunk, bytes -> requireRoom(call, bytes)));
             } catch (RdbFormatException e) {
                 throw new CommandException("Couldn't create filter!");
             }
         } else {
             Entry entry = found(write(call), NOT_FOUND);
             DumpPosition start =
-                    DumpPosition.of(Call.valueOf(entry, CuckooFilter.class).tables(), cursor - chunk.length);
+                    DumpPosition.of(Entries.valueOf(entry, CuckooFilter.class).tables(), cursor - chunk.length);
             require(chunk.length > 0 && start != null && start.tryWrite(chunk), "Couldn't load chunk!");
-            call.changed(entry);
+            call.keys().changed(entry);
         }
         call.reply().ok();
     }

@@ -5,6 +5,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ScoreText;
@@ -110,21 +111,21 @@ final class FilterCommands {
 
     /** For the commands that treat a key of another type as missing, as they do in Redis. */
     static <V extends Value> @Nullable V valueOrNull(@Nullable Entry entry, Class<V> type) {
-        return entry != null && type.isInstance(entry.unpacked()) ? Call.valueOf(entry, type) : null;
+        return entry != null && type.isInstance(entry.unpacked()) ? Entries.valueOf(entry, type) : null;
     }
 
     /** Reserves the memory of a new value. */
     static void requireRoom(Call call, long bytes) {
-        call.requireFit(bytes);
-        call.requireRoom(bytes);
+        call.memory().requireFit(bytes);
+        call.memory().requireRoom(bytes);
     }
 
     /** Reserves memory in the middle of a command, which must go on to propagate its earlier changes. */
     static LongPredicate room(Call call, Value growing) {
         return bytes -> {
             try {
-                call.requireFit(growing.footprintBytes() + bytes);
-                call.requireRoom(bytes);
+                call.memory().requireFit(growing.footprintBytes() + bytes);
+                call.memory().requireRoom(bytes);
                 return true;
             } catch (CommandException outOfMemory) {
                 return false;
@@ -142,7 +143,7 @@ final class FilterCommands {
     }
 
     static void propagate(Call call, List<byte[]> effect) {
-        call.propagate(effect.toArray(byte[][]::new));
+        call.effects().propagate(effect.toArray(byte[][]::new));
     }
 
     // ---- replies ----

@@ -16,6 +16,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.writing;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.keyspace.Entry;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,11 +68,11 @@ final class TDigestCommands {
     }
 
     private static TDigest read(Call call, int index) {
-        return found(call.read(call.argument(index), TDigest.class), MISSING);
+        return found(call.keys().read(call.argument(index), TDigest.class), MISSING);
     }
 
     private static @Nullable Entry write(Call call) {
-        return call.write(call.argument(1), TDigest.class);
+        return call.keys().write(call.argument(1), TDigest.class);
     }
 
     private static long compression(Call call, int index) {
@@ -92,17 +93,18 @@ final class TDigestCommands {
         require(!hasOption || indexOf(call, 2, "compression") >= 0, WRONG_KEYWORD);
         long compression = hasOption ? compression(call, 3) : DEFAULT_COMPRESSION;
         require(compression <= TDigest.MAX_COMPRESSION, ERR + "allocation failed");
-        call.set(call.argument(1), new TDigest((int) compression));
+        call.keys().set(call.argument(1), new TDigest((int) compression));
         call.reply().ok();
     }
 
     private static void reset(Call call) {
         Entry entry = found(write(call), MISSING);
-        call.set(
-                call.argument(1),
-                entry,
-                new TDigest(Call.valueOf(entry, TDigest.class).compression()),
-                true);
+        call.keys()
+                .set(
+                        call.argument(1),
+                        entry,
+                        new TDigest(Entries.valueOf(entry, TDigest.class).compression()),
+                        true);
         call.reply().ok();
     }
 
@@ -113,11 +115,11 @@ final class TDigestCommands {
             require(Double.isFinite(value), ERR + "val parameter needs to be a finite number");
             return value;
         });
-        TDigest digest = Call.valueOf(entry, TDigest.class);
+        TDigest digest = Entries.valueOf(entry, TDigest.class);
         require(digest.size() + values.length <= TDigest.MAX_OBSERVATIONS, OVERFLOW);
-        call.requireRoom(digest.growthBytes(values.length));
+        call.memory().requireRoom(digest.growthBytes(values.length));
         digest.add(values);
-        call.changed(entry);
+        call.keys().changed(entry);
         call.reply().ok();
     }
 
@@ -153,18 +155,18 @@ final class TDigestCommands {
                 + sources.keySet().stream().mapToLong(TDigest::centroids).sum();
         new Work(call).spend(sources.size() * Math.min(centroids, sum.capacity())); // a source can move all centroids
         sources.forEach((source, times) -> addTo(sum, source, times, call));
-        call.set(call.argument(1), sum);
+        call.keys().set(call.argument(1), sum);
         call.reply().ok();
     }
 
     private static void addTo(TDigest sum, TDigest source, long times, Call call) {
         require(source.size() <= (TDigest.MAX_OBSERVATIONS - sum.size()) / times, OVERFLOW);
-        call.requireRoom(sum.growthBytes(source.centroids()));
+        call.memory().requireRoom(sum.growthBytes(source.centroids()));
         sum.add(source, times);
     }
 
     private static Distribution distribution(Call call, TDigest digest) {
-        call.requireWorkingRoom((long) digest.centroids() * Double.BYTES);
+        call.memory().requireWorkingRoom((long) digest.centroids() * Double.BYTES);
         return new Distribution(digest);
     }
 

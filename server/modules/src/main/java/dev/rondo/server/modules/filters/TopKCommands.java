@@ -18,6 +18,7 @@ import static dev.rondo.server.modules.filters.FilterCommands.writing;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.keyspace.Entry;
 import java.util.List;
 
@@ -48,17 +49,17 @@ final class TopKCommands {
     }
 
     private static TopK read(Call call) {
-        return found(call.read(call.argument(1), TopK.class), MISSING);
+        return found(call.keys().read(call.argument(1), TopK.class), MISSING);
     }
 
     private static Entry write(Call call) {
-        return found(call.write(call.argument(1), TopK.class), MISSING);
+        return found(call.keys().write(call.argument(1), TopK.class), MISSING);
     }
 
     private static void reserve(Call call) {
         boolean hasOptions = call.count() == 6;
         call.requireArity(hasOptions || call.count() == 3);
-        require(call.write(call.argument(1)) == null, "TopK: key already exists");
+        require(call.keys().write(call.argument(1)) == null, "TopK: key already exists");
         long k = integer(call, 2, 1, Table.MAX_COUNTER, "TopK: invalid k");
         long width = hasOptions ? integer(call, 3, 1, Table.MAX_COUNTER, "TopK: invalid width") : DEFAULT_WIDTH;
         long depth = hasOptions ? integer(call, 4, 1, Table.MAX_COUNTER, "TopK: invalid depth") : DEFAULT_DEPTH;
@@ -68,23 +69,23 @@ final class TopKCommands {
                 k <= TopK.MAX_K && Grid.fits(width, depth, TopK.CELL_BYTES),
                 "ERR Insufficient memory to create topk data structure");
         requireRoom(call, Table.footprintBytes(width * depth * TopK.CELL_BYTES) + k * TopK.PLACE_BYTES);
-        call.set(call.argument(1), new TopK((int) k, new Grid((int) width, (int) depth), decay));
+        call.keys().set(call.argument(1), new TopK((int) k, new Grid((int) width, (int) depth), decay));
         call.reply().ok();
     }
 
     private static void add(Call call) {
         Entry entry = write(call);
-        TopK sketch = Call.valueOf(entry, TopK.class);
+        TopK sketch = Entries.valueOf(entry, TopK.class);
         Work.admit(call, 1, sketch::stepsToAdd);
         replyForEachItem(call, item -> call.reply().bulkOrNull(sketch.add(item, 1)));
-        call.changed(entry);
+        call.keys().changed(entry);
     }
 
     /** As in Redis, the items before an invalid increment are counted, and its error ends the reply. */
     private static void incrementBy(Call call) {
         call.requireArity(call.count() % 2 == 0);
         Entry entry = write(call);
-        TopK sketch = Call.valueOf(entry, TopK.class);
+        TopK sketch = Entries.valueOf(entry, TopK.class);
         Work.admit(call, 2, sketch::stepsToAdd);
         int mark = call.reply().mark();
         int replies = 0;
@@ -98,7 +99,7 @@ final class TopKCommands {
             call.reply().bulkOrNull(sketch.add(call.argument(at), increment));
         }
         call.reply().arrayAt(mark, replies);
-        call.changed(entry);
+        call.keys().changed(entry);
     }
 
     private static void query(Call call) {

@@ -49,12 +49,12 @@ final class Budget {
 
     /** A replay has no limit, because the primary has already run the command. */
     static Budget of(Call call) {
-        LongConsumer working = call::requireWorkingRoom;
+        LongConsumer working = call.memory()::requireWorkingRoom;
         Budget budget = new Budget(
                 call.mustObey() ? UNLIMITED : BASE_STEPS,
                 call.mustObey() ? UNLIMITED : call.databases().memory().spareBytes(),
                 working,
-                call.spec().is(Flag.DENYOOM) ? call::requireRoom : working);
+                call.spec().is(Flag.DENYOOM) ? call.memory()::requireRoom : working);
         budget.allowFor(ObjectSize.ofArrays(call.arguments()));
         return budget;
     }

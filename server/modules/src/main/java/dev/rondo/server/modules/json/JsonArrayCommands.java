@@ -75,12 +75,14 @@ final class JsonArrayCommands {
                 Kind.ARRAY,
                 value -> popped((JsonArray) value, index),
                 results -> json.replyEach(path, results, result -> json.values().write(result, format)));
-        if (hasFormat && json.call.isDirty()) { // a server that gets the effect in RESP2 would refuse FORMAT
-            json.call.propagate(
-                    json.argument(0),
-                    json.argument(1),
-                    json.has(pathAt) ? json.argument(pathAt) : Ascii.bytes("."),
-                    Ascii.decimal(index));
+        if (hasFormat && json.call.effects().isDirty()) { // a server that gets the effect in RESP2 would refuse FORMAT
+            json.call
+                    .effects()
+                    .propagate(
+                            json.argument(0),
+                            json.argument(1),
+                            json.has(pathAt) ? json.argument(pathAt) : Ascii.bytes("."),
+                            Ascii.decimal(index));
         }
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.keyspace.Entry;
@@ -120,7 +121,9 @@ final class JsonCall {
 
     /** The root of the document at a key argument; null if the key is missing. */
     @Nullable Object root(int index) {
-        Entry entry = call.spec().is(Flag.WRITE) ? call.write(argument(index)) : call.read(argument(index));
+        Entry entry = call.spec().is(Flag.WRITE)
+                ? call.keys().write(argument(index))
+                : call.keys().read(argument(index));
         if (entry == null) {
             return null;
         } else if (entry.unpacked() instanceof JsonDocument document) {
@@ -152,19 +155,19 @@ final class JsonCall {
         long growthBytes = Kind.footprintOf(after) - (before == null ? 0 : Kind.footprintOf(before));
         if (growthBytes > 0 && !call.isApplying()) { // a replica can have another layout
             JsonDocument.requireSize(Kind.footprintOf(after));
-            call.requireFit(Kind.footprintOf(after));
+            call.memory().requireFit(Kind.footprintOf(after));
             budget.grow(growthBytes);
         }
     }
 
     /** Stores an {@linkplain #admit admitted} root. The key keeps its expiry. */
     void store(byte[] key, Object root, String event) {
-        Entry entry = call.peek(key);
+        Entry entry = call.keys().peek(key);
         if (entry == null) {
-            call.event(EventClass.MODULE, event, call.set(key, new JsonDocument(root)));
+            call.events().publish(EventClass.MODULE, event, call.keys().set(key, new JsonDocument(root)));
         } else {
-            Call.valueOf(entry, JsonDocument.class).root(root);
-            call.changed(entry, EventClass.MODULE, event);
+            Entries.valueOf(entry, JsonDocument.class).root(root);
+            call.keys().changed(entry, EventClass.MODULE, event);
         }
     }
 
@@ -198,7 +201,7 @@ final class JsonCall {
                 });
         admit(root, changed);
         replier.accept(path.isLegacy() ? results.subList(results.size() - 1, results.size()) : results);
-        call.requireWholeReply();
+        call.memory().requireWholeReply();
         if (results.stream().anyMatch(Objects::nonNull)) {
             store(argument(1), changed, call.spec().name());
         }

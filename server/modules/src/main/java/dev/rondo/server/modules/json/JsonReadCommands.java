@@ -115,7 +115,7 @@ final class JsonReadCommands {
         JsonPath path = json.path(last);
         json.reply.array(last - 1);
         for (int i = 1; i < last; i++) {
-            Entry entry = json.call.read(json.argument(i));
+            Entry entry = json.call.keys().read(json.argument(i));
             if (entry == null || !(entry.unpacked() instanceof JsonDocument document)) {
                 json.reply.nullBulk();
             } else if (path.isLegacy()) {

@@ -190,9 +190,9 @@ final class JsonWriteCommands {
 
     private static void removeKey(JsonCall json) {
         byte[] key = json.argument(1);
-        if (json.call.remove(json.call.slotOf(key), key)) {
-            json.call.event(EventClass.MODULE, "json.del", key);
-            json.call.propagate(Ascii.bytes("JSON.DEL"), key); // Valkey would keep an empty root
+        if (json.call.keys().remove(json.call.keys().slotOf(key), key)) {
+            json.call.events().publish(EventClass.MODULE, "json.del", key);
+            json.call.effects().propagate(Ascii.bytes("JSON.DEL"), key); // Valkey would keep an empty root
         }
     }
 

@@ -349,13 +349,13 @@ public final class ClusterCommands {
             throw CommandException.syntax();
         }
         Slot flushed = call.servedSlots().in(call.keyspace().slot(index), slot -> {
-            call.flush(slot, true);
+            call.servedSlots().flush(slot, true);
             return slot;
         });
         if (flushed == null) {
             throw new CommandException(service.ownership().refusal(index, Client.of(call)));
         }
-        call.flushed();
+        call.servedSlots().flushed();
         call.reply().ok();
     }
 

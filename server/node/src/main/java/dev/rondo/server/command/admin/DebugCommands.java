@@ -152,7 +152,7 @@ public final class DebugCommands {
         for (int i = 2; i < call.count(); i++) {
             byte[] key = call.argument(i);
             DebugDigest digest = call.servedSlots().in(call.keyspace().slotOf(key), slot -> {
-                Entry entry = call.peek(slot, key);
+                Entry entry = call.keys().peek(slot, key);
                 return entry == null ? null : DebugDigest.ofValue(entry);
             });
             call.reply().simple((digest == null ? new DebugDigest() : digest).hex());
@@ -167,7 +167,7 @@ public final class DebugCommands {
             throw new CommandException("ERR value is out of range");
         }
         long together = call.mayWait() ? 1 : count; // outside a transaction, each key has its own commit
-        call.requireEffectRoom(Ascii.bytes(prefix), together, together * size);
+        call.effects().requireRoom(Ascii.bytes(prefix), together, together * size);
         for (int i = 0; i < count; i++) {
             byte[] key = Ascii.bytes(prefix + ":" + i);
             byte[] text = Ascii.bytes("value:" + i);
@@ -176,9 +176,9 @@ public final class DebugCommands {
                 if (call.databases().isReadOnly()) {
                     throw new CommandException(Errors.READ_ONLY_REPLICA);
                 }
-                if (call.peek(slot, key) == null) {
-                    call.put(slot, key, StringValue.of(value), Entry.NO_EXPIRY);
-                    call.propagate(slot, SET, key, value);
+                if (call.keys().peek(slot, key) == null) {
+                    call.keys().put(slot, key, StringValue.of(value), Entry.NO_EXPIRY);
+                    call.effects().propagate(slot, SET, key, value);
                 }
                 return null;
             });
@@ -226,7 +226,8 @@ public final class DebugCommands {
      */
     private static void object(Call call, byte[] key) {
         Slot slot = call.keyspace().slotOf(key);
-        String line = call.servedSlots().in(slot, locked -> describe(call, call.peek(locked, key)));
+        String line =
+                call.servedSlots().in(slot, locked -> describe(call, call.keys().peek(locked, key)));
         if (line == null) {
             throw new CommandException("ERR no such key");
         }

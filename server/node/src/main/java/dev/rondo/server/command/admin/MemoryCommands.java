@@ -105,7 +105,7 @@ public final class MemoryCommands {
                 throw CommandException.syntax();
             }
         }
-        Entry entry = call.peek(call.argument(2));
+        Entry entry = call.keys().peek(call.argument(2));
         if (entry == null) {
             call.reply().nullBulk();
         } else {

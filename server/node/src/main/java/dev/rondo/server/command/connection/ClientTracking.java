@@ -147,7 +147,7 @@ final class ClientTracking implements ClientCache, KeyTracker {
         byte[][] keys = call.spec().keys(call.arguments());
         if (keys != null) {
             for (byte[] key : keys) {
-                call.slotOf(key).listeners().track(key, this);
+                call.keys().slotOf(key).listeners().track(key, this);
             }
         }
     }

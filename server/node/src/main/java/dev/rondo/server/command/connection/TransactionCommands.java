@@ -83,8 +83,8 @@ public final class TransactionCommands {
         }
         for (int i = 1; i < call.count(); i++) {
             byte[] key = call.argument(i);
-            call.peek(key); // removes an expired key now, so that its later removal does not count as a change
-            transaction.watch(call.slotOf(key), call.stored(key), call.expiryTimeMs());
+            call.keys().peek(key); // removes an expired key now, so that its later removal does not count as a change
+            transaction.watch(call.keys().slotOf(key), call.stored(key), call.expiryTimeMs());
         }
         call.reply().ok();
     }

@@ -115,9 +115,9 @@ public final class MigrateCommand {
         List<Migration.Item> items = new ArrayList<>();
         Set<Key> seen = new HashSet<>();
         for (byte[] key : keys) {
-            Entry entry = call.read(key);
+            Entry entry = call.keys().read(key);
             if (entry != null && seen.add(new Key(key))) {
-                byte[] payload = call.dump(entry);
+                byte[] payload = call.memory().dump(entry);
                 Migration.Origin origin =
                         new Migration.Origin(key, swaps(call, key), entry.version(), entry.expireAtMs());
                 items.add(new Migration.Item(origin, payload));
@@ -127,7 +127,7 @@ public final class MigrateCommand {
     }
 
     private static int swaps(Call call, byte[] key) {
-        return call.slotOf(key).position().swaps();
+        return call.keys().slotOf(key).position().swaps();
     }
 
     // ---- second run ----
@@ -152,16 +152,16 @@ public final class MigrateCommand {
         List<byte[]> effect = new ArrayList<>(List.of(KeyExpiry.DEL));
         int kept = 0;
         for (Migration.Origin each : sent) {
-            Entry present = call.peek(each.key());
+            Entry present = call.keys().peek(each.key());
             if (present != null && present.version() == each.version() && swaps(call, each.key()) == each.swaps()) {
-                call.delete(each.key());
+                call.keys().delete(each.key());
                 effect.add(each.key());
             } else if (present != null || !isOver(call, each)) {
                 kept++;
             }
         }
         if (effect.size() > 1) {
-            call.propagate(effect.toArray(new byte[0][]));
+            call.effects().propagate(effect.toArray(new byte[0][]));
         }
         return kept;
     }

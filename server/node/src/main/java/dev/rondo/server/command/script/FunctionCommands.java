@@ -227,7 +227,7 @@ public final class FunctionCommands {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
         try {
-            List<byte[]> codes = FunctionPayload.parse(payload, call::requireWorkingRoom);
+            List<byte[]> codes = FunctionPayload.parse(payload, call.memory()::requireWorkingRoom);
             shared.checkLibraries(codes);
             libraries.restore(codes, how);
             commit(call);

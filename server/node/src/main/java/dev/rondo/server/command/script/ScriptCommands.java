@@ -128,7 +128,7 @@ public final class ScriptCommands {
         if (call.databases().memory().lacksHeap()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
-        call.requireWorkingRoom(BYTES_PER_SOURCE_BYTE * body.length);
+        call.memory().requireWorkingRoom(BYTES_PER_SOURCE_BYTE * body.length);
         try {
             return lanes.cache().define(body, stays);
         } catch (ScriptException e) {

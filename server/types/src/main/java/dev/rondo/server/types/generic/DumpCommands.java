@@ -52,12 +52,12 @@ final class DumpCommands {
     }
 
     private static void dump(Call call) {
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         if (entry != null && entry.unpacked() instanceof ChunkedString string && string.isLarge()) {
-            ChunkedString payload = DumpPayload.inChunks(string, call::requireWorkingRoom);
+            ChunkedString payload = DumpPayload.inChunks(string, call.memory()::requireWorkingRoom);
             payload.reply(call.reply(), 0, payload.length());
         } else {
-            call.reply().bulkOrNull(entry == null ? null : call.dump(entry));
+            call.reply().bulkOrNull(entry == null ? null : call.memory().dump(entry));
         }
     }
 
@@ -97,7 +97,7 @@ final class DumpCommands {
         byte[] key = call.argument(1);
         byte[] payload = call.argument(3);
         Options options = Options.parse(call);
-        if (!options.replace && call.write(key) != null) {
+        if (!options.replace && call.keys().write(key) != null) {
             throw new CommandException("BUSYKEY Target key name already exists.");
         }
         long ttl = call.longArgument(2);
@@ -110,24 +110,24 @@ final class DumpCommands {
             collection.fit(call.limits());
         }
         if (DumpPayload.lacksChecksum(payload)) { // Valkey and Redis 7 would refuse the effect
-            call.requireWorkingRoom(2L * payload.length);
+            call.memory().requireWorkingRoom(2L * payload.length);
             payload = DumpPayload.of(value);
         }
         long expireAtMs = ttl == 0 || options.absolute ? ttl : ttl + call.agreedNowMs();
-        DataType<?> former = call.typeOf(call.slotOf(key), key);
-        boolean deleted = options.replace && call.remove(call.slotOf(key), key);
+        DataType<?> former = call.keys().typeOf(call.keys().slotOf(key), key);
+        boolean deleted = options.replace && call.keys().remove(call.keys().slotOf(key), key);
         if (ttl != 0 && call.isPast(expireAtMs)) {
             call.stats().expired++;
             if (deleted) {
-                call.event(EventClass.GENERIC, "del", key);
-                call.propagate(KeyExpiry.DEL, key);
+                call.events().publish(EventClass.GENERIC, "del", key);
+                call.effects().propagate(KeyExpiry.DEL, key);
             }
         } else {
-            Entry entry = call.put(call.slotOf(key), key, value, ttl == 0 ? Entry.NO_EXPIRY : expireAtMs);
+            Entry entry = call.keys().put(call.keys().slotOf(key), key, value, ttl == 0 ? Entry.NO_EXPIRY : expireAtMs);
             mark(call, entry, options);
-            call.event(EventClass.GENERIC, "restore", key);
-            call.overwritten(call.slotOf(key), entry, former);
-            call.propagate(RESTORE, key, Ascii.decimal(expireAtMs), payload, REPLACE, ABSTTL);
+            call.events().publish(EventClass.GENERIC, "restore", key);
+            call.events().overwritten(call.keys().slotOf(key), entry, former);
+            call.effects().propagate(RESTORE, key, Ascii.decimal(expireAtMs), payload, REPLACE, ABSTTL);
         }
         call.reply().ok();
     }
@@ -154,8 +154,8 @@ final class DumpCommands {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");
         }
         try {
-            call.requireRoom(payload.length);
-            return DumpPayload.parse(payload, call.keyspace().types(), call::requireRoom);
+            call.memory().requireRoom(payload.length);
+            return DumpPayload.parse(payload, call.keyspace().types(), call.memory()::requireRoom);
         } catch (RdbFormatException e) {
             throw new CommandException("ERR Bad data format");
         }

@@ -93,14 +93,14 @@ final class ExpiryCommands {
         byte[] key = call.argument(1);
         Conditions conditions = call.count() == 3 ? null : Conditions.parse(call.arguments());
         long atMs = expiryTime(call, seconds, baseMs);
-        Entry entry = call.write(key);
+        Entry entry = call.keys().write(key);
         if (entry == null || conditions != null && !conditions.allow(entry, atMs)) {
             call.reply().integer(0);
             return;
         }
         if (call.isPast(atMs)) {
-            call.delete(key);
-            call.propagate(KeyExpiry.DEL, key);
+            call.keys().delete(key);
+            call.effects().propagate(KeyExpiry.DEL, key);
         } else {
             KeyExpiry.set(call, entry, atMs);
         }
@@ -122,12 +122,12 @@ final class ExpiryCommands {
     }
 
     private static void persist(Call call) {
-        Entry entry = call.write(call.argument(1));
+        Entry entry = call.keys().write(call.argument(1));
         call.reply().integer(entry != null && KeyExpiry.remove(call, entry) ? 1 : 0);
     }
 
     private static void reply(Call call, boolean seconds, long baseMs) {
-        call.reply().integer(remaining(call.readUntouched(call.argument(1)), seconds, baseMs));
+        call.reply().integer(remaining(call.keys().readUntouched(call.argument(1)), seconds, baseMs));
     }
 
     private static long remaining(@Nullable Entry entry, boolean seconds, long baseMs) {

@@ -4,6 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CallKeys;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
@@ -90,22 +91,22 @@ final class KeyCommands {
 
     /**
      * DEL and UNLINK. Both do the same, because the collector frees large collections. Only the statistics differ, as
-     * in Redis. The effect names only keys that existed. If the deletion of a missing key matters, {@link Call#remove}
-     * has already propagated it.
+     * in Redis. The effect names only keys that existed. If the deletion of a missing key matters, {@link
+     * CallKeys#remove} has already propagated it.
      */
     private static void delete(Call call, boolean lazily) {
         byte[][] effect = new byte[call.count()][];
         int deleted = 0;
         for (int i = 1; i < call.count(); i++) {
-            boolean large = lazily && isLarge(call.peek(call.argument(i)));
-            if (call.delete(call.argument(i))) {
+            boolean large = lazily && isLarge(call.keys().peek(call.argument(i)));
+            if (call.keys().delete(call.argument(i))) {
                 call.stats().lazilyFreed += large ? 1 : 0;
                 effect[++deleted] = call.argument(i);
             }
         }
         if (deleted > 0) {
             effect[0] = KeyExpiry.DEL;
-            call.propagate(Arrays.copyOf(effect, deleted + 1));
+            call.effects().propagate(Arrays.copyOf(effect, deleted + 1));
         }
         call.reply().integer(deleted);
     }
@@ -117,7 +118,7 @@ final class KeyCommands {
     private static void exists(Call call) {
         int present = 0;
         for (int i = 1; i < call.count(); i++) {
-            if (call.readUntouched(call.argument(i)) != null) {
+            if (call.keys().readUntouched(call.argument(i)) != null) {
                 present++;
             }
         }
@@ -127,9 +128,9 @@ final class KeyCommands {
     private static void touch(Call call) {
         int present = 0;
         for (int i = 1; i < call.count(); i++) {
-            Entry entry = call.readUntouched(call.argument(i));
+            Entry entry = call.keys().readUntouched(call.argument(i));
             if (entry != null) {
-                call.touch(entry); // even for a client with CLIENT NO-TOUCH
+                call.keys().touch(entry); // even for a client with CLIENT NO-TOUCH
                 present++;
             }
         }
@@ -137,34 +138,34 @@ final class KeyCommands {
     }
 
     private static void type(Call call) {
-        Entry entry = call.readUntouched(call.argument(1));
+        Entry entry = call.keys().readUntouched(call.argument(1));
         call.reply().simple(entry == null ? "none" : entry.type().redisName());
     }
 
     private static void rename(Call call, boolean onlyIfAbsent) {
         byte[] from = call.argument(1);
         byte[] to = call.argument(2);
-        Entry source = call.write(from);
+        Entry source = call.keys().write(from);
         if (source == null) {
             throw new CommandException("ERR no such key");
         }
         boolean same = Arrays.equals(from, to);
-        if (onlyIfAbsent && (same || call.write(to) != null)) {
+        if (onlyIfAbsent && (same || call.keys().write(to) != null)) {
             call.reply().integer(0);
             return;
         }
         if (!same) {
             call.databases().memory().modified(source, call.nowMs());
-            Slot target = call.slotOf(to);
-            DataType<?> former = call.typeOf(target, to);
+            Slot target = call.keys().slotOf(to);
+            DataType<?> former = call.keys().typeOf(target, to);
             Object value = valueToMove(source);
-            call.remove(target, to);
-            call.remove(call.slotOf(from), from);
-            Entry renamed = call.put(target, to, value, source.expireAtMs());
+            call.keys().remove(target, to);
+            call.keys().remove(call.keys().slotOf(from), from);
+            Entry renamed = call.keys().put(target, to, value, source.expireAtMs());
             renamed.useMark(source.useMark());
-            call.event(EventClass.GENERIC, "rename_from", from);
-            call.event(EventClass.GENERIC, "rename_to", to);
-            call.overwritten(target, renamed, former);
+            call.events().publish(EventClass.GENERIC, "rename_from", from);
+            call.events().publish(EventClass.GENERIC, "rename_to", to);
+            call.events().overwritten(target, renamed, former);
         }
         if (onlyIfAbsent) {
             call.reply().integer(1);
@@ -198,22 +199,22 @@ final class KeyCommands {
         if (database == call.database().number() && Arrays.equals(from, to)) {
             throw sameObject();
         }
-        Entry source = call.read(from);
+        Entry source = call.keys().read(from);
         if (source == null || existsIn(call, database, to) && !replace) {
             call.reply().integer(0);
             return;
         }
-        call.requireRoom(Footprint.of(source));
+        call.memory().requireRoom(Footprint.of(source));
         Slot target = slotIn(call, database, to);
         call.inDatabase(database, () -> {
-            DataType<?> former = call.typeOf(target, to);
-            call.remove(target, to);
-            Entry copy = call.put(target, to, DataType.copy(source.value()), source.expireAtMs());
-            call.event(EventClass.GENERIC, "copy_to", target, copy);
-            call.overwritten(target, copy, former);
+            DataType<?> former = call.keys().typeOf(target, to);
+            call.keys().remove(target, to);
+            Entry copy = call.keys().put(target, to, DataType.copy(source.value()), source.expireAtMs());
+            call.events().publish(EventClass.GENERIC, "copy_to", target, copy);
+            call.events().overwritten(target, copy, former);
             return copy;
         });
-        call.propagate(call.slotOf(from), call.arguments());
+        call.effects().propagate(call.keys().slotOf(from), call.arguments());
         call.reply().integer(1);
     }
 
@@ -223,7 +224,7 @@ final class KeyCommands {
         if (database == call.database().number()) {
             throw sameObject();
         }
-        Entry source = call.write(key);
+        Entry source = call.keys().write(key);
         if (source == null || existsIn(call, database, key)) {
             call.reply().integer(0);
             return;
@@ -231,12 +232,12 @@ final class KeyCommands {
         call.databases().memory().modified(source, call.nowMs());
         Slot target = slotIn(call, database, key);
         Object value = valueToMove(source);
-        call.remove(call.slotOf(key), key);
-        Entry moved = call.inDatabase(database, () -> call.put(target, key, value, source.expireAtMs()));
+        call.keys().remove(call.keys().slotOf(key), key);
+        Entry moved = call.inDatabase(database, () -> call.keys().put(target, key, value, source.expireAtMs()));
         moved.useMark(source.useMark());
-        call.event(EventClass.GENERIC, "move_from", key);
-        call.event(EventClass.GENERIC, "move_to", target, moved);
-        call.propagate(call.slotOf(key), call.arguments());
+        call.events().publish(EventClass.GENERIC, "move_from", key);
+        call.events().publish(EventClass.GENERIC, "move_to", target, moved);
+        call.effects().propagate(call.keys().slotOf(key), call.arguments());
         call.reply().integer(1);
     }
 
@@ -245,7 +246,7 @@ final class KeyCommands {
     }
 
     private static boolean existsIn(Call call, int database, byte[] key) {
-        return call.inDatabase(database, () -> call.peek(call.keyspace().slotOf(key), key) != null);
+        return call.inDatabase(database, () -> call.keys().peek(call.keyspace().slotOf(key), key) != null);
     }
 
     private static CommandException sameObject() {

@@ -74,7 +74,7 @@ final class KeyspaceCommands {
     private static void flushDb(Call call) {
         checkFlushOptions(call);
         if (call.isApplying()) {
-            call.clear(call.appliedSlot());
+            call.servedSlots().clear(call.effectSlot());
         } else {
             flush(call, false);
         }
@@ -84,7 +84,7 @@ final class KeyspaceCommands {
     private static void flushAll(Call call) {
         checkFlushOptions(call);
         if (call.isApplying()) {
-            call.clear(call.appliedSlot());
+            call.servedSlots().clear(call.effectSlot());
         } else {
             flush(call, true);
             call.databases().countFlush();
@@ -122,29 +122,29 @@ final class KeyspaceCommands {
         try {
             call.servedSlots().changeEach(call.keyspace(), mayHoldKeys, slot -> {
                 if (mayHoldKeys.test(slot)) {
-                    call.flush(slot, all);
+                    call.servedSlots().flush(slot, all);
                 }
             });
         } finally { // also if only some slots were flushed: at a parked slot, the command starts again
-            call.flushed();
+            call.servedSlots().flushed();
         }
     }
 
     /** Flushes all slots of a server without a cluster at the same moment, as one effect. */
     private static void flushTogether(Call call, List<Keyspace> keyspaces) {
-        call.requireEffectRoom(keyspaces.size(), (long) keyspaces.size() * FLUSHDB.length);
+        call.effects().requireRoom(keyspaces.size(), (long) keyspaces.size() * FLUSHDB.length);
         changeTogether(call, keyspaces, locks -> {
             for (Slot slot : locks.all()) {
                 call.servedSlots().keep(slot); // also an empty one, or a later write could precede this effect
                 if (slot.size() > 0) {
-                    call.clear(slot);
+                    call.servedSlots().clear(slot);
                 }
             }
-            call.flushed();
+            call.servedSlots().flushed();
             if (call.databases().groupRole() == GroupRole.NONE) {
-                call.propagate(locks.first(), call.arguments());
+                call.effects().propagate(locks.first(), call.arguments());
             } else { // a replica must not flush a database that another client has created meanwhile
-                keyspaces.forEach(each -> call.propagate(each.slot(0), FLUSHDB));
+                keyspaces.forEach(each -> call.effects().propagate(each.slot(0), FLUSHDB));
             }
         });
     }
@@ -194,9 +194,9 @@ final class KeyspaceCommands {
     private static void swap(Call call, Keyspace one, Keyspace other) {
         changeTogether(call, List.of(one, other), locks -> {
             for (int i = 0; i < KeySlot.SLOTS; i++) {
-                call.swap(one.slot(i), other.slot(i));
+                call.servedSlots().swap(one.slot(i), other.slot(i));
             }
-            call.propagate(locks.first(), call.arguments());
+            call.effects().propagate(locks.first(), call.arguments());
         });
     }
 

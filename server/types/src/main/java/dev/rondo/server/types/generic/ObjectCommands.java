@@ -77,7 +77,7 @@ final class ObjectCommands {
     }
 
     private static void encoding(Call call) {
-        Entry entry = call.inspect(call.argument(2));
+        Entry entry = call.keys().inspect(call.argument(2));
         if (entry == null) {
             call.reply().nullBulk();
         } else {
@@ -86,7 +86,7 @@ final class ObjectCommands {
     }
 
     private static void frequency(Call call) {
-        Entry entry = call.inspect(call.argument(2));
+        Entry entry = call.keys().inspect(call.argument(2));
         if (entry == null) {
             call.reply().nullBulk();
             return;
@@ -100,7 +100,7 @@ final class ObjectCommands {
     }
 
     private static void idleTime(Call call) {
-        Entry entry = call.inspect(call.argument(2));
+        Entry entry = call.keys().inspect(call.argument(2));
         if (entry == null) {
             call.reply().nullBulk();
             return;
@@ -114,7 +114,7 @@ final class ObjectCommands {
 
     /** Keys share no values. */
     private static void references(Call call) {
-        if (call.inspect(call.argument(2)) == null) {
+        if (call.keys().inspect(call.argument(2)) == null) {
             call.reply().nullBulk();
         } else {
             call.reply().integer(1);

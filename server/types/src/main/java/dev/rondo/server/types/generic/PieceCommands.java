@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
@@ -76,16 +77,16 @@ public final class PieceCommands {
         if (index < 0 || pieces.stream().anyMatch(piece -> piece.length != DumpPayload.PIECE_BYTES)) {
             throw CommandException.syntax();
         }
-        Entry present = index == 0 ? null : call.write(staging, ListValue.class);
+        Entry present = index == 0 ? null : call.keys().write(staging, ListValue.class);
         long count =
-                present == null ? 0 : Call.valueOf(present, ListValue.class).size();
+                present == null ? 0 : Entries.valueOf(present, ListValue.class).size();
         if (index > count) {
             throw new CommandException(LOST);
         }
         if (index == count) {
             long expireAtMs = call.agreedNowMs() + LIFETIME_MS;
-            call.requireEffectRoom(staging, 2, 0);
-            call.requireRoomToCopy((long) pieces.size() * DumpPayload.PIECE_BYTES);
+            call.effects().requireRoom(staging, 2, 0);
+            call.memory().requireRoomToCopy((long) pieces.size() * DumpPayload.PIECE_BYTES);
             if (index == 0) {
                 discard(call, staging);
             }
@@ -95,23 +96,25 @@ public final class PieceCommands {
     }
 
     private static Entry append(Call call, byte[] staging, List<byte[]> pieces) {
-        Entry entry = call.writeOrAdd(staging, ListValue.class, ListValue::new);
-        ListValue list = Call.valueOf(entry, ListValue.class);
+        Entry entry = call.keys().writeOrAdd(staging, ListValue.class, ListValue::new);
+        ListValue list = Entries.valueOf(entry, ListValue.class);
         list.prepareFor((long) pieces.size() * DumpPayload.PIECE_BYTES, pieces.size(), call.limits());
         pieces.forEach(piece -> list.addLast(piece, call.limits()));
-        call.propagate(Stream.concat(Stream.of(RPUSH, staging), pieces.stream()).toArray(byte[][]::new));
+        call.effects()
+                .propagate(Stream.concat(Stream.of(RPUSH, staging), pieces.stream())
+                        .toArray(byte[][]::new));
         return entry;
     }
 
     private static void keep(Call call, Entry entry, long expireAtMs) {
-        call.changed(entry);
-        call.expireAt(entry, expireAtMs);
-        call.propagate(PEXPIREAT, entry.name(), Ascii.decimal(expireAtMs));
+        call.keys().changed(entry);
+        call.keys().expireAt(entry, expireAtMs);
+        call.effects().propagate(PEXPIREAT, entry.name(), Ascii.decimal(expireAtMs));
     }
 
     private static void discard(Call call, byte[] key) {
-        if (call.remove(call.slotOf(key), key)) {
-            call.propagate(KeyExpiry.DEL, key);
+        if (call.keys().remove(call.keys().slotOf(key), key)) {
+            call.effects().propagate(KeyExpiry.DEL, key);
         }
     }
 
@@ -132,7 +135,7 @@ public final class PieceCommands {
             }
             Entry partial = readMembers(call, staged, payload, offset);
             payload.saveProgress();
-            call.propagate(call.arguments());
+            call.effects().propagate(call.arguments());
             return List.of(staged, partial);
         });
         changed.forEach(entry -> keep(call, entry, expireAtMs));
@@ -146,14 +149,14 @@ public final class PieceCommands {
         byte[] name = call.argument(PARTIAL);
         boolean isFirst = !payload.hasBegun();
         if (isFirst) {
-            call.remove(call.slotOf(name), name);
+            call.keys().remove(call.keys().slotOf(name), name);
         }
         Entry partial = isFirst ? begin(call, name, members) : existing(call, PARTIAL);
-        Value value = Call.valueOf(partial, members.type());
+        Value value = Entries.valueOf(partial, members.type());
         if (isFirst && value instanceof HashValue hash) {
             hash.put(name, name, call.limits());
         }
-        ListValue pieces = Call.valueOf(staged, ListValue.class);
+        ListValue pieces = Entries.valueOf(staged, ListValue.class);
         long bytesBefore = pieces.footprintBytes() + value.footprintBytes();
         payload.readMembers(value, offset);
         if (value.isEmpty()) {
@@ -168,11 +171,11 @@ public final class PieceCommands {
         if (bytes > 0 && !call.mustObey() && call.databases().memory().isOverfull()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
-        call.requireRoom(Math.max(0, bytes));
+        call.memory().requireRoom(Math.max(0, bytes));
     }
 
     private static <V extends Value> Entry begin(Call call, byte[] name, MemberDecoder<V> members) {
-        return call.writeOrAdd(name, members.type(), members.empty());
+        return call.keys().writeOrAdd(name, members.type(), members.empty());
     }
 
     /**
@@ -195,18 +198,18 @@ public final class PieceCommands {
         }
         Entry staged = existing(call, STAGING);
         if (!isReceipt(staged, footer)) {
-            Slot home = call.slotOf(key);
-            DataType<?> former = call.typeOf(home, key);
+            Slot home = call.keys().slotOf(key);
+            DataType<?> former = call.keys().typeOf(home, key);
             if (former != null && !replaces) {
                 throw new CommandException("BUSYKEY Target key name already exists.");
             }
             Object value = decode(call, staged, LENGTH_OF_RESTORE, payload -> readRest(call, staged, payload));
-            call.set(call.argument(STAGING), staged, footer, true);
-            call.remove(home, key);
+            call.keys().set(call.argument(STAGING), staged, footer, true);
+            call.keys().remove(home, key);
             if (!(value instanceof Value collection && collection.isEmpty())) { // all fields may have expired
-                Entry entry = call.put(home, key, value, expireAtMs == 0 ? Entry.NO_EXPIRY : expireAtMs);
-                call.event(EventClass.GENERIC, "restore", key);
-                call.overwritten(home, entry, former);
+                Entry entry = call.keys().put(home, key, value, expireAtMs == 0 ? Entry.NO_EXPIRY : expireAtMs);
+                call.events().publish(EventClass.GENERIC, "restore", key);
+                call.events().overwritten(home, entry, former);
             }
         }
         call.reply().ok();
@@ -224,7 +227,7 @@ public final class PieceCommands {
             Entry partial = readMembers(call, staged, payload, Long.MAX_VALUE);
             payload.finish();
             value = partial.value();
-            call.remove(partial); // a new lookup would expire fields, and a replay would still have them
+            call.keys().remove(partial); // a new lookup would expire fields, and a replay would still have them
             if (value instanceof HashValue hash) {
                 hash.remove(call.argument(PARTIAL)); // the field from readMembers
             }
@@ -236,7 +239,7 @@ public final class PieceCommands {
     }
 
     private static Entry existing(Call call, int keyAt) {
-        Entry entry = call.write(call.argument(keyAt));
+        Entry entry = call.keys().write(call.argument(keyAt));
         if (entry == null) {
             throw new CommandException(LOST);
         }
@@ -255,9 +258,9 @@ public final class PieceCommands {
 
     /** Decoding uses the pieces up. So a failure deletes both keys, and has that as its only effect. */
     private static <T> T decode(Call call, Entry staged, int lengthAt, Decoding<T> decoding) {
-        ListValue pieces = Call.valueOf(staged, ListValue.class);
+        ListValue pieces = Entries.valueOf(staged, ListValue.class);
         long length = call.longArgument(lengthAt);
-        call.requireEffectRoom(call.argument(STAGING), 2, call.argument(PARTIAL).length); // deletions or deadlines
+        call.effects().requireRoom(call.argument(STAGING), 2, call.argument(PARTIAL).length); // deletions or deadlines
         boolean isDone = false;
         try {
             T result = decoding.run(new StagedPayload(call, pieces, length, call.argument(lengthAt + 1)));

@@ -97,11 +97,11 @@ final class ScanCommands {
             return entry.name(); // expired keys stay here, so the search for another one might never end
         }
         if (entry != null && entry.isExpired(call.expiryTimeMs())) { // it can't wait, or the search might never end
-            call.requireEffectRoom(0, 0);
+            call.effects().requireRoom(0, 0);
             call.maintenance().remove(slot, entry);
             return null;
         }
-        return entry == null || call.peek(slot, entry.name()) == null ? null : entry.name();
+        return entry == null || call.keys().peek(slot, entry.name()) == null ? null : entry.name();
     }
 
     // ---- SCAN ----

@@ -94,7 +94,7 @@ final class SortCommands {
 
     /** The collection to sort. A missing key counts as an empty list. */
     private static Sortable source(Call call) {
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         if (entry == null) {
             return new ListValue();
         }
@@ -115,7 +115,7 @@ final class SortCommands {
             to = 0;
         }
         int taken = options.unsorted() && source.isOrdered() ? to - from : size;
-        call.requireWorkingRoom(taken * (ObjectSize.MEMBER_BYTES + source.copiedBytesPerElement()));
+        call.memory().requireWorkingRoom(taken * (ObjectSize.MEMBER_BYTES + source.copiedBytesPerElement()));
         return options.unsorted()
                 ? source.slice(from, to, options.descending())
                 : sorted(source.slice(0, size, false), options, call, from, to);
@@ -155,7 +155,7 @@ final class SortCommands {
             weight = text(weight); // Redis compares all bytes only if it stores the result
         }
         if (weight != null && options.by() != null) {
-            call.requireWorkingRoom(weight.length);
+            call.memory().requireWorkingRoom(weight.length);
         }
         double number = options.alpha() || weight == null ? 0 : number(weight, call);
         return new Weighted(element, number, weight);
@@ -218,7 +218,9 @@ final class SortCommands {
         for (byte[] element : elements) {
             for (SortPattern get : gets) {
                 byte[] found = get.find(call, element);
-                call.requireWorkingRoom(ObjectSize.ofArray(found == null ? 0 : found.length) + ObjectSize.REFERENCE);
+                call.memory()
+                        .requireWorkingRoom(
+                                ObjectSize.ofArray(found == null ? 0 : found.length) + ObjectSize.REFERENCE);
                 results.add(found == null ? new byte[0] : found);
             }
         }
@@ -226,25 +228,25 @@ final class SortCommands {
     }
 
     private static void store(Call call, byte[] target, List<byte[]> results) {
-        call.requireEffectRoom(target, 1 + results.size() / ELEMENTS_PER_EFFECT, Effects.sizeBytes(results));
-        results.forEach(
-                element -> call.requireRoom(2 * ObjectSize.ofArray(element.length))); // the list and the effects
-        if (call.write(target) != null) {
-            call.propagate(call.slotOf(target), KeyExpiry.DEL, target);
+        call.effects().requireRoom(target, 1 + results.size() / ELEMENTS_PER_EFFECT, Effects.sizeBytes(results));
+        results.forEach(element ->
+                call.memory().requireRoom(2 * ObjectSize.ofArray(element.length))); // the list and the effects
+        if (call.keys().write(target) != null) {
+            call.effects().propagate(call.keys().slotOf(target), KeyExpiry.DEL, target);
         }
         if (results.isEmpty()) {
-            call.delete(target);
+            call.keys().delete(target);
             return;
         }
         ListValue list = new ListValue();
         results.forEach(element -> list.addLast(element, call.limits()));
-        call.set(target, list);
-        call.event(EventClass.LIST, "sortstore", target);
+        call.keys().set(target, list);
+        call.events().publish(EventClass.LIST, "sortstore", target);
         for (int from = 0; from < results.size(); from += ELEMENTS_PER_EFFECT) {
             int to = Math.min(results.size(), from + ELEMENTS_PER_EFFECT);
             List<byte[]> effect = new ArrayList<>(List.of(RPUSH, target));
             effect.addAll(results.subList(from, to));
-            call.propagate(call.slotOf(target), effect.toArray(new byte[0][]));
+            call.effects().propagate(call.keys().slotOf(target), effect.toArray(new byte[0][]));
         }
     }
 }

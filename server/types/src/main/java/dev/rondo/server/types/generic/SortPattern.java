@@ -82,7 +82,7 @@ final class SortPattern {
         if (star == NONE) {
             return null;
         }
-        Entry entry = call.read(key(of));
+        Entry entry = call.keys().read(key(of));
         if (entry == null) {
             return null;
         }
@@ -93,7 +93,7 @@ final class SortPattern {
             return entry.value() instanceof HashValue hash ? field(call, hash) : null;
         }
         if (entry.unpacked() instanceof ChunkedString string && string.isLarge()) {
-            call.requireWorkingRoom(string.length()); // callers count a copy only when they have it
+            call.memory().requireWorkingRoom(string.length()); // callers count a copy only when they have it
         }
         return entry.type() == StringType.STRING ? StringValue.bytes(entry.value()) : null;
     }

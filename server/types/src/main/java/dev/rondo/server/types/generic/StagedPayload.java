@@ -136,7 +136,7 @@ final class StagedPayload implements RdbReader.Source {
         return DumpPayload.prepare(new RdbReader(this), footer, bytes -> {
             long covered = Math.min(bytes, creditBytes);
             creditBytes -= covered;
-            call.requireWorkingRoom(bytes - covered);
+            call.memory().requireWorkingRoom(bytes - covered);
         });
     }
 

@@ -132,10 +132,10 @@ final class GeoCommands {
             zadd.add(call.argument(at + 3 * i + 2));
         }
         byte[][] command = zadd.toArray(byte[][]::new);
-        call.requireEffectRoom(0, (long) scores.length * Ascii.MAX_LONG_DIGITS);
+        call.effects().requireRoom(0, (long) scores.length * Ascii.MAX_LONG_DIGITS);
         SortedSetCommands.add(call, new ZaddOptions(nx, xx, false, false, ch, false, at), scores, command);
-        if (call.isDirty()) {
-            call.propagate(command);
+        if (call.effects().isDirty()) {
+            call.effects().propagate(command);
         }
     }
 

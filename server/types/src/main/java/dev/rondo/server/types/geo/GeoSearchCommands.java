@@ -90,7 +90,7 @@ final class GeoSearchCommands {
     private static List<Found> find(Call call, SortedSetValue set, GeoQuery query) {
         List<Found> found = new ArrayList<>();
         query.shape().search(set, (member, score, point, meters) -> {
-            call.requireWorkingRoom(ObjectSize.MEMBER_BYTES);
+            call.memory().requireWorkingRoom(ObjectSize.MEMBER_BYTES);
             found.add(new Found(member, score, point, meters));
             return !query.any || found.size() < query.count;
         });

@@ -36,7 +36,7 @@ final class CombinedHashCommands {
     }
 
     private static void getDel(Call call) {
-        Entry found = call.write(call.argument(1), HashValue.class);
+        Entry found = call.keys().write(call.argument(1), HashValue.class);
         NamedFields fields = NamedFields.afterKey(call);
         Entry entry = ExpiredFields.removeNamed(call, found, fields);
         List<byte[]> present = replyWithValues(call, entry, fields, true);
@@ -46,7 +46,7 @@ final class CombinedHashCommands {
     }
 
     private static void getEx(Call call) {
-        Entry found = call.write(call.argument(1), HashValue.class);
+        Entry found = call.keys().write(call.argument(1), HashValue.class);
         FieldOptions options = FieldOptions.ofGetEx(call);
         Entry entry = ExpiredFields.removeNamed(call, found, options.fields());
         List<byte[]> present = replyWithValues(call, entry, options.fields(), options.isPast());
@@ -75,7 +75,7 @@ final class CombinedHashCommands {
                 present.add(field);
             }
         }
-        call.requireWholeReply();
+        call.memory().requireWholeReply();
         return present;
     }
 
@@ -87,7 +87,7 @@ final class CombinedHashCommands {
             call.reply().integer(0);
             return;
         }
-        call.requireEffectRoom(call.argument(1), deadlines(found, options), Effects.sizeBytes(fields));
+        call.effects().requireRoom(call.argument(1), deadlines(found, options), Effects.sizeBytes(fields));
         Entry entry = HashCommands.orNew(call, found);
         HashValue hash = (HashValue) entry.value();
         hash.expect(fields.size(), call.limits());
@@ -99,7 +99,7 @@ final class CombinedHashCommands {
             }
         }
         FieldChanges.propagateValues(call, hash, fields.arguments());
-        call.changedOrEmptied(entry, EventClass.HASH, "hset", fields);
+        call.keys().changedOrEmptied(entry, EventClass.HASH, "hset", fields);
         changeExpiry(call, entry, fields, options);
         call.reply().integer(1);
     }

@@ -41,7 +41,7 @@ final class ExpiredFields {
         if (entry == null || call.mustObey() || entry.earliestPartExpiryMs() >= call.expiryTimeMs()) {
             return entry;
         }
-        call.slotOf(entry).changing(entry);
+        call.keys().slotOf(entry).changing(entry);
         HashValue hash = (HashValue) entry.value();
         List<byte[]> expired = new ArrayList<>();
         for (byte[] field : fields) {
@@ -49,7 +49,7 @@ final class ExpiredFields {
                 expired.add(field);
             }
         }
-        report(call, call.slotOf(entry), entry, expired);
+        report(call, call.keys().slotOf(entry), entry, expired);
         return hash.isEmpty() ? null : entry;
     }
 

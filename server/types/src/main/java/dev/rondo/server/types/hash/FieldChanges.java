@@ -42,14 +42,14 @@ final class FieldChanges {
 
     private static void report(Call call, Entry entry, String event, List<byte[]> fields, byte[][] effect) {
         if (!fields.isEmpty()) {
-            call.changedOrEmptied(entry, EventClass.HASH, event, fields);
-            call.propagate(effect);
+            call.keys().changedOrEmptied(entry, EventClass.HASH, event, fields);
+            call.effects().propagate(effect);
         }
     }
 
     /** Propagates alternating fields and values, and the expiries that these fields have in the hash. */
     static void propagateValues(Call call, HashValue hash, List<byte[]> pairs) {
-        call.propagate(effect(pairs, HSET, call.argument(1)));
+        call.effects().propagate(effect(pairs, HSET, call.argument(1)));
         Map<Long, List<byte[]>> byExpiry = new HashMap<>();
         for (int i = 0; i < pairs.size(); i += 2) {
             long atMs = hash.expiryOf(pairs.get(i));
@@ -57,7 +57,7 @@ final class FieldChanges {
                 byExpiry.computeIfAbsent(atMs, any -> new ArrayList<>()).add(pairs.get(i));
             }
         }
-        byExpiry.forEach((atMs, fields) -> call.propagate(expiry(call, fields, atMs)));
+        byExpiry.forEach((atMs, fields) -> call.effects().propagate(expiry(call, fields, atMs)));
     }
 
     /** The effect that deletes fields. */

@@ -80,17 +80,17 @@ final class HashCommands {
     }
 
     private static @Nullable HashValue read(Call call) {
-        return call.read(call.argument(1), HashValue.class);
+        return call.keys().read(call.argument(1), HashValue.class);
     }
 
     /** Finds the entry of the command's key, and removes the expired ones among these fields. */
     static @Nullable Entry find(Call call, List<byte[]> fields) {
-        return ExpiredFields.removeNamed(call, call.write(call.argument(1), HashValue.class), fields);
+        return ExpiredFields.removeNamed(call, call.keys().write(call.argument(1), HashValue.class), fields);
     }
 
     /** Returns the result of {@link #find}, or adds a new hash if there is none. */
     static Entry orNew(Call call, @Nullable Entry found) {
-        return found == null ? call.writeOrAdd(call.argument(1), HashValue.class, HashValue::new) : found;
+        return found == null ? call.keys().writeOrAdd(call.argument(1), HashValue.class, HashValue::new) : found;
     }
 
     // ---- writing ----
@@ -109,7 +109,7 @@ final class HashCommands {
                 added++;
             }
         }
-        call.changedOrEmptied(entry, EventClass.HASH, "hset", fields);
+        call.keys().changedOrEmptied(entry, EventClass.HASH, "hset", fields);
         if (answersOk) {
             call.reply().ok();
         } else {
@@ -133,7 +133,7 @@ final class HashCommands {
         Entry entry = orNew(call, find(call, field));
         HashValue hash = (HashValue) entry.value();
         hash.change(call.argument(2), value, call.limits());
-        call.changedOrEmptied(entry, EventClass.HASH, event, field);
+        call.keys().changedOrEmptied(entry, EventClass.HASH, event, field);
         return hash;
     }
 
@@ -164,7 +164,7 @@ final class HashCommands {
         }
         byte[] text = present(call);
         byte[] result = increment.addTo(text == null ? ZERO : text, "ERR hash value is not a float");
-        call.requireEffectRoom(call.argument(1), 1, (long) call.argument(2).length + result.length);
+        call.effects().requireRoom(call.argument(1), 1, (long) call.argument(2).length + result.length);
         FieldChanges.propagateValues(call, change(call, result, "hincrbyfloat"), List.of(call.argument(2), result));
         call.reply().bulk(result);
     }

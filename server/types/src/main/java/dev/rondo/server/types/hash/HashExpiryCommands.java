@@ -68,7 +68,7 @@ final class HashExpiryCommands {
     // ---- setting ----
 
     private static void expire(Call call, ExpiryOption form) {
-        Entry found = call.write(call.argument(1), HashValue.class);
+        Entry found = call.keys().write(call.argument(1), HashValue.class);
         FieldOptions options = FieldOptions.ofExpire(call, form);
         Entry entry = ExpiredFields.removeNamed(call, found, options.fields());
         HashValue hash = entry == null ? null : (HashValue) entry.value();
@@ -114,7 +114,7 @@ final class HashExpiryCommands {
     }
 
     private static void persist(Call call) {
-        Entry found = call.write(call.argument(1), HashValue.class);
+        Entry found = call.keys().write(call.argument(1), HashValue.class);
         NamedFields fields = NamedFields.afterKey(call);
         Entry entry = ExpiredFields.removeNamed(call, found, fields);
         HashValue hash = entry == null ? null : (HashValue) entry.value();
@@ -138,7 +138,7 @@ final class HashExpiryCommands {
     // ---- reading ----
 
     private static void tell(Call call, LongUnaryOperator form) {
-        HashValue hash = call.read(call.argument(1), HashValue.class);
+        HashValue hash = call.keys().read(call.argument(1), HashValue.class);
         NamedFields fields = NamedFields.afterKey(call);
         call.reply().array(fields.size());
         for (byte[] field : fields) {

@@ -91,8 +91,8 @@ final class ListCommands {
     private static void push(Call call, boolean left, boolean onlyIfPresent) {
         byte[] key = call.argument(1);
         Entry entry = onlyIfPresent
-                ? call.write(key, ListValue.class)
-                : call.writeOrAdd(key, ListValue.class, ListValue::new);
+                ? call.keys().write(key, ListValue.class)
+                : call.keys().writeOrAdd(key, ListValue.class, ListValue::new);
         if (entry == null) {
             call.reply().integer(0);
             return;
@@ -106,7 +106,7 @@ final class ListCommands {
         for (int i = 2; i < call.count(); i++) {
             add(call, list, call.argument(i), left);
         }
-        call.changed(entry, EventClass.LIST, pushed(left));
+        call.keys().changed(entry, EventClass.LIST, pushed(left));
         call.reply().integer(list.size());
     }
 
@@ -134,7 +134,7 @@ final class ListCommands {
         }
         boolean counted = call.count() == 3;
         long count = counted ? Arguments.toLong(call.argument(2), 0, Long.MAX_VALUE, MUST_BE_POSITIVE) : 1;
-        Entry entry = call.write(call.argument(1), ListValue.class);
+        Entry entry = call.keys().write(call.argument(1), ListValue.class);
         if (entry == null && counted) {
             call.reply().nullArray();
         } else if (entry == null) {
@@ -159,9 +159,9 @@ final class ListCommands {
         } else {
             list.forEachFromTail(popped, elementsTo(call.reply()));
         }
-        call.requireWholeReply();
+        call.memory().requireWholeReply();
         remove(call, list, popped, left);
-        call.changedOrEmptied(entry, EventClass.LIST, popped(left));
+        call.keys().changedOrEmptied(entry, EventClass.LIST, popped(left));
     }
 
     /** Removes and returns the element at an end. */
@@ -169,7 +169,7 @@ final class ListCommands {
         ListValue list = (ListValue) entry.value();
         byte[] element = list.get(left ? 0 : list.size() - 1);
         remove(call, list, 1, left);
-        call.changedOrEmptied(entry, EventClass.LIST, popped(left));
+        call.keys().changedOrEmptied(entry, EventClass.LIST, popped(left));
         return element;
     }
 
@@ -198,14 +198,14 @@ final class ListCommands {
     // ---- by index ----
 
     private static void length(Call call) {
-        ListValue list = call.read(call.argument(1), ListValue.class);
+        ListValue list = call.keys().read(call.argument(1), ListValue.class);
         call.reply().integer(list == null ? 0 : list.size());
     }
 
     private static void range(Call call) {
         long start = call.longArgument(2);
         long stop = call.longArgument(3);
-        ListValue list = call.read(call.argument(1), ListValue.class);
+        ListValue list = call.keys().read(call.argument(1), ListValue.class);
         long size = list == null ? 0 : list.size();
         long from = Math.max(0, fromHead(start, size));
         long count = elements(from, fromHead(stop, size), size);
@@ -227,7 +227,7 @@ final class ListCommands {
     }
 
     private static void index(Call call) {
-        ListValue list = call.read(call.argument(1), ListValue.class);
+        ListValue list = call.keys().read(call.argument(1), ListValue.class);
         if (list == null) {
             call.reply().nullBulk();
             return;
@@ -241,7 +241,7 @@ final class ListCommands {
     }
 
     private static void set(Call call) {
-        Entry entry = call.write(call.argument(1), ListValue.class);
+        Entry entry = call.keys().write(call.argument(1), ListValue.class);
         if (entry == null) {
             throw new CommandException("ERR no such key");
         }
@@ -251,26 +251,26 @@ final class ListCommands {
             throw new CommandException("ERR index out of range");
         }
         list.set(index, call.argument(3), call.limits());
-        call.changed(entry, EventClass.LIST, "lset");
+        call.keys().changed(entry, EventClass.LIST, "lset");
         call.reply().ok();
     }
 
     private static void trim(Call call) {
         long start = call.longArgument(2);
         long stop = call.longArgument(3);
-        Entry entry = call.write(call.argument(1), ListValue.class);
+        Entry entry = call.keys().write(call.argument(1), ListValue.class);
         if (entry != null) {
             ListValue list = (ListValue) entry.value();
             long size = list.size();
             long from = Math.max(0, fromHead(start, size));
             long kept = elements(from, fromHead(stop, size), size);
             if (kept == size) {
-                call.touched(entry);
-                call.event(EventClass.LIST, "ltrim", entry);
+                call.keys().touched(entry);
+                call.events().publish(EventClass.LIST, "ltrim", entry);
             } else {
                 list.removeLast(kept == 0 ? size : size - from - kept, call.limits());
                 list.removeFirst(kept == 0 ? 0 : from, call.limits());
-                call.changedOrEmptied(entry, EventClass.LIST, "ltrim");
+                call.keys().changedOrEmptied(entry, EventClass.LIST, "ltrim");
             }
         }
         call.reply().ok();
@@ -283,7 +283,7 @@ final class ListCommands {
         if (!behind && !Arguments.is(call.argument(2), "before")) {
             throw CommandException.syntax();
         }
-        Entry entry = call.write(call.argument(1), ListValue.class);
+        Entry entry = call.keys().write(call.argument(1), ListValue.class);
         if (entry == null) {
             call.reply().integer(0);
             return;
@@ -295,16 +295,16 @@ final class ListCommands {
             return;
         }
         list.insert(behind ? pivot + 1 : pivot, call.argument(4), call.limits());
-        call.changed(entry, EventClass.LIST, "linsert");
+        call.keys().changed(entry, EventClass.LIST, "linsert");
         call.reply().integer(list.size());
     }
 
     private static void remove(Call call) {
         long count = negatable(call.argument(2));
-        Entry entry = call.write(call.argument(1), ListValue.class);
+        Entry entry = call.keys().write(call.argument(1), ListValue.class);
         long removed = entry == null ? 0 : ((ListValue) entry.value()).remove(call.argument(3), count, call.limits());
         if (entry != null && removed > 0) {
-            call.changedOrEmptied(entry, EventClass.LIST, "lrem");
+            call.keys().changedOrEmptied(entry, EventClass.LIST, "lrem");
         }
         call.reply().integer(removed);
     }
@@ -378,6 +378,6 @@ final class ListCommands {
 
     private static void position(Call call) {
         Search search = Search.parse(call);
-        search.run(call.read(call.argument(1), ListValue.class), call.argument(2), call.reply());
+        search.run(call.keys().read(call.argument(1), ListValue.class), call.argument(2), call.reply());
     }
 }

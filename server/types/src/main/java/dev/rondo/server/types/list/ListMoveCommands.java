@@ -91,7 +91,7 @@ final class ListMoveCommands {
     }
 
     private static void moveNow(Call call, Move move) {
-        Entry source = call.write(call.argument(1), ListValue.class);
+        Entry source = call.keys().write(call.argument(1), ListValue.class);
         if (source == null) {
             call.reply().nullBulk();
         } else {
@@ -101,20 +101,20 @@ final class ListMoveCommands {
 
     private static void move(Call call, Entry source, Move move) {
         byte[] to = call.argument(2);
-        Entry target = call.write(to, ListValue.class);
+        Entry target = call.keys().write(to, ListValue.class);
         ListValue list = (ListValue) source.value();
         byte[] element = list.get(move.fromLeft ? 0 : list.size() - 1);
         if (Arrays.equals(call.argument(1), to)) {
             ListCommands.remove(call, list, 1, move.fromLeft);
             ListCommands.add(call, list, element, move.toLeft);
-            call.changed(source, EventClass.LIST, ListCommands.pushed(move.toLeft));
-            call.event(EventClass.LIST, ListCommands.popped(move.fromLeft), source);
+            call.keys().changed(source, EventClass.LIST, ListCommands.pushed(move.toLeft));
+            call.events().publish(EventClass.LIST, ListCommands.popped(move.fromLeft), source);
         } else {
-            Entry present = target == null ? call.writeOrAdd(to, ListValue.class, ListValue::new) : target;
+            Entry present = target == null ? call.keys().writeOrAdd(to, ListValue.class, ListValue::new) : target;
             ListCommands.add(call, (ListValue) present.value(), element, move.toLeft);
-            call.changed(present, EventClass.LIST, ListCommands.pushed(move.toLeft));
+            call.keys().changed(present, EventClass.LIST, ListCommands.pushed(move.toLeft));
             ListCommands.remove(call, list, 1, move.fromLeft);
-            call.changedOrEmptied(source, EventClass.LIST, ListCommands.popped(move.fromLeft));
+            call.keys().changedOrEmptied(source, EventClass.LIST, ListCommands.popped(move.fromLeft));
         }
         call.reply().bulk(element);
     }
@@ -136,9 +136,9 @@ final class ListMoveCommands {
 
     private static void propagateMove(Call call) {
         if (call.count() == 4) {
-            call.propagate(RPOPLPUSH, call.argument(1), call.argument(2));
+            call.effects().propagate(RPOPLPUSH, call.argument(1), call.argument(2));
         } else {
-            call.propagate(LMOVE, call.argument(1), call.argument(2), call.argument(3), call.argument(4));
+            call.effects().propagate(LMOVE, call.argument(1), call.argument(2), call.argument(3), call.argument(4));
         }
     }
 
@@ -151,7 +151,7 @@ final class ListMoveCommands {
             serving.reply().array(2);
             serving.reply().bulk(entry.name());
             serving.reply().bulk(ListCommands.take(serving, entry, left));
-            serving.propagate(left ? LPOP : RPOP, entry.name());
+            serving.effects().propagate(left ? LPOP : RPOP, entry.name());
         };
         KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST)).takeOrWait(call);
     }
@@ -187,7 +187,7 @@ final class ListMoveCommands {
                 call.reply().array(2);
                 call.reply().bulk(entry.name());
                 ListCommands.popAll(call, entry, left, popped);
-                call.propagate(left ? LPOP : RPOP, entry.name(), Ascii.decimal(popped));
+                call.effects().propagate(left ? LPOP : RPOP, entry.name(), Ascii.decimal(popped));
             };
             return KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST));
         }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
@@ -71,11 +72,11 @@ final class SetAlgebraCommands {
         List<@Nullable SetValue> sets = new ArrayList<>();
         Map<Key, SetValue> known = new HashMap<>();
         for (int i = from; i < to; i++) {
-            Entry entry = call.read(call.argument(i));
+            Entry entry = call.keys().read(call.argument(i));
             Key key = new Key(call.argument(i));
             if (entry != null && !known.containsKey(key)) {
-                call.requireRoomToKeep(entry);
-                known.put(key, Call.valueOf(entry, SetValue.class));
+                call.memory().requireRoomToKeep(entry);
+                known.put(key, Entries.valueOf(entry, SetValue.class));
             }
             sets.add(known.get(key));
         }
@@ -85,7 +86,7 @@ final class SetAlgebraCommands {
     private static void answer(Call call, Operation operation) {
         List<byte[]> found = new ArrayList<>();
         operation.apply(sets(call, 1, call.count()), member -> {
-            call.requireRoomFor(member);
+            call.memory().requireRoomFor(member);
             found.add(member);
         });
         SetCommands.writeSet(call.reply(), found);
@@ -96,14 +97,14 @@ final class SetAlgebraCommands {
         byte[] target = call.argument(1);
         SetValue result = new SetValue();
         operation.apply(sets(call, 2, call.count()), member -> {
-            call.requireRoomFor(member);
+            call.memory().requireRoomFor(member);
             result.add(member, call.limits());
         });
         if (result.size() == 0) {
-            call.delete(target);
+            call.keys().delete(target);
         } else {
-            call.set(target, result);
-            call.event(EventClass.SET, call.spec().name(), target);
+            call.keys().set(target, result);
+            call.events().publish(EventClass.SET, call.spec().name(), target);
         }
         call.reply().integer(result.size());
     }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
@@ -76,15 +77,18 @@ final class SetCommands {
     }
 
     private static @Nullable SetValue read(Call call) {
-        return call.read(call.argument(1), SetValue.class);
+        return call.keys().read(call.argument(1), SetValue.class);
     }
 
     // ---- writing ----
 
     private static void add(Call call) {
         int members = call.count() - 2;
-        Entry entry = call.writeOrAdd(
-                call.argument(1), SetValue.class, () -> SetValue.expecting(call.argument(2), members, call.limits()));
+        Entry entry = call.keys()
+                .writeOrAdd(
+                        call.argument(1),
+                        SetValue.class,
+                        () -> SetValue.expecting(call.argument(2), members, call.limits()));
         SetValue set = (SetValue) entry.value();
         set.expect(members, call.limits());
         int added = 0;
@@ -94,13 +98,13 @@ final class SetCommands {
             }
         }
         if (added > 0) {
-            call.changed(entry, EventClass.SET, "sadd");
+            call.keys().changed(entry, EventClass.SET, "sadd");
         }
         call.reply().integer(added);
     }
 
     private static void remove(Call call) {
-        Entry entry = call.write(call.argument(1), SetValue.class);
+        Entry entry = call.keys().write(call.argument(1), SetValue.class);
         int removed = 0;
         if (entry != null) {
             SetValue set = (SetValue) entry.value();
@@ -110,7 +114,7 @@ final class SetCommands {
                 }
             }
             if (removed > 0) {
-                call.changedOrEmptied(entry, EventClass.SET, "srem");
+                call.keys().changedOrEmptied(entry, EventClass.SET, "srem");
             }
         }
         call.reply().integer(removed);
@@ -118,25 +122,25 @@ final class SetCommands {
 
     private static void move(Call call) {
         byte[] member = call.argument(3);
-        Entry source = call.write(call.argument(1));
+        Entry source = call.keys().write(call.argument(1));
         if (source == null) {
             call.reply().integer(0);
             return;
         }
-        Entry target = call.write(call.argument(2));
-        SetValue from = Call.valueOf(source, SetValue.class);
+        Entry target = call.keys().write(call.argument(2));
+        SetValue from = Entries.valueOf(source, SetValue.class);
         if (target != null) {
-            Call.valueOf(target, SetValue.class);
+            Entries.valueOf(target, SetValue.class);
         }
         if (Arrays.equals(call.argument(1), call.argument(2)) || !from.remove(member)) {
             call.reply().integer(from.contains(member) ? 1 : 0);
             return;
         }
-        call.changedOrEmptied(source, EventClass.SET, "srem");
-        Entry filled =
-                call.writeOrAdd(call.argument(2), SetValue.class, () -> SetValue.expecting(member, 1, call.limits()));
+        call.keys().changedOrEmptied(source, EventClass.SET, "srem");
+        Entry filled = call.keys()
+                .writeOrAdd(call.argument(2), SetValue.class, () -> SetValue.expecting(member, 1, call.limits()));
         if (((SetValue) filled.value()).add(member, call.limits())) {
-            call.changed(filled, EventClass.SET, "sadd");
+            call.keys().changed(filled, EventClass.SET, "sadd");
         }
         call.reply().integer(1);
     }
@@ -154,29 +158,29 @@ final class SetCommands {
                             call.argument(2), 0, Long.MAX_VALUE, "ERR value is out of range, must be positive"));
             return;
         }
-        Entry entry = call.write(call.argument(1), SetValue.class);
+        Entry entry = call.keys().write(call.argument(1), SetValue.class);
         if (entry == null) {
             call.reply().nullBulk();
             return;
         }
         SetValue set = (SetValue) entry.value();
         byte[] member = set.random(call.random());
-        call.requireEffectRoom(0, member.length);
+        call.effects().requireRoom(0, member.length);
         set.remove(member);
-        call.changedOrEmptied(entry, EventClass.SET, "spop");
-        call.propagate(SREM, entry.name(), member);
+        call.keys().changedOrEmptied(entry, EventClass.SET, "spop");
+        call.effects().propagate(SREM, entry.name(), member);
         call.reply().bulk(member);
     }
 
     private static void popSeveral(Call call, long count) {
-        Entry entry = call.write(call.argument(1), SetValue.class);
+        Entry entry = call.keys().write(call.argument(1), SetValue.class);
         List<byte[]> members = entry == null ? List.of() : ((SetValue) entry.value()).sample(count, call.random());
         writeSet(call.reply(), members);
-        call.requireWholeReply();
+        call.memory().requireWholeReply();
         if (entry != null && members.size() == ((SetValue) entry.value()).size()) {
-            call.event(EventClass.SET, "spop", entry);
-            call.delete(entry.name());
-            call.propagate(KeyExpiry.DEL, entry.name());
+            call.events().publish(EventClass.SET, "spop", entry);
+            call.keys().delete(entry.name());
+            call.effects().propagate(KeyExpiry.DEL, entry.name());
         } else if (entry != null && !members.isEmpty()) {
             removeAll(call, entry, members);
         }
@@ -184,15 +188,15 @@ final class SetCommands {
 
     /** Removes random members and propagates which ones. A replica would choose other members. */
     private static void removeAll(Call call, Entry entry, List<byte[]> members) {
-        call.requireEffectRoom(entry.name(), members.size() / MEMBERS_PER_EFFECT, Effects.sizeBytes(members));
+        call.effects().requireRoom(entry.name(), members.size() / MEMBERS_PER_EFFECT, Effects.sizeBytes(members));
         SetValue set = (SetValue) entry.value();
         members.forEach(set::remove);
-        call.changedOrEmptied(entry, EventClass.SET, "spop");
+        call.keys().changedOrEmptied(entry, EventClass.SET, "spop");
         for (int from = 0; from < members.size(); from += MEMBERS_PER_EFFECT) {
             List<byte[]> some = members.subList(from, Math.min(members.size(), from + MEMBERS_PER_EFFECT));
             List<byte[]> effect = new ArrayList<>(Arrays.asList(SREM, entry.name()));
             effect.addAll(some);
-            call.propagate(effect.toArray(new byte[0][]));
+            call.effects().propagate(effect.toArray(new byte[0][]));
         }
     }
 

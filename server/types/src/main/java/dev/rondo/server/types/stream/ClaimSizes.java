@@ -37,6 +37,6 @@ final class ClaimSizes {
     /** Rejects the command unless there is room for the effects. */
     void require(Call call, byte[] key, StreamGroup group, byte[] consumer) {
         long effects = OTHER_EFFECTS + runs + entries / StreamEffects.MAX_IDS;
-        call.requireEffectRoom(key, effects, effects * (group.name().length + consumer.length) + idBytes);
+        call.effects().requireRoom(key, effects, effects * (group.name().length + consumer.length) + idBytes);
     }
 }

@@ -48,7 +48,7 @@ final class Claims {
         this.call = call;
         this.entry = entry;
         this.group = group;
-        call.slotOf(entry).changing(entry);
+        call.keys().slotOf(entry).changing(entry);
     }
 
     /**
@@ -60,7 +60,7 @@ final class Claims {
         StreamConsumer present = group.consumer(name);
         if (present == null) {
             isNewConsumer = true;
-            call.event(EventClass.STREAM, StreamGroupCommands.CONSUMER_CREATED, entry);
+            call.events().publish(EventClass.STREAM, StreamGroupCommands.CONSUMER_CREATED, entry);
             return group.addConsumer(name, call.nowMs());
         }
         present.seen(call.nowMs());
@@ -108,15 +108,15 @@ final class Claims {
         if (isChanged) {
             changed(call, entry, group);
         } else {
-            call.propagateNothing();
+            call.effects().propagateNothing();
         }
     }
 
     /** Must be called after pending entries have got new times. Clients that wait with CLAIM depend on these. */
     static void changed(Call call, Entry entry, StreamGroup group) {
-        call.changedQuietly(entry);
+        call.keys().changedQuietly(entry);
         if (group.hasClaimQueue()) {
-            call.wakeWaiting(entry);
+            call.keys().wakeWaiting(entry);
         }
     }
 
@@ -142,6 +142,6 @@ final class Claims {
 
     private void propagate(byte[]... effect) {
         isChanged = true;
-        call.propagate(call.slotOf(entry), effect);
+        call.effects().propagate(call.keys().slotOf(entry), effect);
     }
 }

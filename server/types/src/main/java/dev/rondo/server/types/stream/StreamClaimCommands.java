@@ -146,7 +146,7 @@ final class StreamClaimCommands {
     }
 
     private static void claim(Call call) {
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         if (entry == null) {
             throw StreamGroupCommands.noSuchKeyOrGroup(call.argument(1), call.argument(2));
         }
@@ -218,7 +218,7 @@ final class StreamClaimCommands {
     // ---- XAUTOCLAIM ----
 
     private static void claimNext(Call call) {
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         long minIdleMs = minIdleMs(call, "XAUTOCLAIM");
         StreamId start = StreamIds.toStart(call.argument(5));
         long count = DEFAULT_COUNT;
@@ -368,7 +368,7 @@ final class StreamClaimCommands {
     }
 
     private static void release(Call call) {
-        Entry entry = call.write(call.argument(1), StreamValue.class);
+        Entry entry = call.keys().write(call.argument(1), StreamValue.class);
         if (entry == null) {
             throw StreamGroupCommands.noSuchKeyOrGroup(call.argument(1), call.argument(2));
         }

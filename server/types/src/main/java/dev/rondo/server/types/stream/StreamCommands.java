@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.keyspace.Entry;
@@ -46,12 +47,12 @@ final class StreamCommands {
     }
 
     static StreamValue valueOf(Entry entry) {
-        return Call.valueOf(entry, StreamValue.class);
+        return Entries.valueOf(entry, StreamValue.class);
     }
 
     /** Finds the stream of the first argument, for a change. */
     static Entry requireStream(Call call) {
-        Entry entry = call.write(call.argument(1), StreamValue.class);
+        Entry entry = call.keys().write(call.argument(1), StreamValue.class);
         if (entry == null) {
             throw new CommandException("ERR no such key");
         }
@@ -71,7 +72,7 @@ final class StreamCommands {
             throw new CommandException("ERR The ID specified in XADD must be greater than 0-0");
         }
         byte[] key = call.argument(1);
-        Entry present = call.write(key, StreamValue.class);
+        Entry present = call.keys().write(key, StreamValue.class);
         if (present == null && !options.mayCreate()) {
             call.reply().nullBulk();
             return;
@@ -84,8 +85,8 @@ final class StreamCommands {
         if (StreamValue.bytes(call.arguments(), fieldsAt) > StreamValue.MAX_BYTES) {
             throw new CommandException("ERR Elements are too large to be stored");
         }
-        call.requireEffectRoom(key, 3, 0); // for the settings, the producer and the trim
-        Entry entry = present != null ? present : call.writeOrAdd(key, StreamValue.class, StreamValue::new);
+        call.effects().requireRoom(key, 3, 0); // for the settings, the producer and the trim
+        Entry entry = present != null ? present : call.keys().writeOrAdd(key, StreamValue.class, StreamValue::new);
         append(call, entry, present == null, id, options);
         call.reply().bulk(id.toBytes());
     }
@@ -115,20 +116,22 @@ final class StreamCommands {
         stream.add(id, call.arguments(), options.idAt() + 1, call.limits());
         stream.sweepProducers(call.expiryTimeMs());
         StreamTrim trimmed = options.trim() == null ? null : options.trim().repeating(stream.trim(options.trim()));
-        call.propagate(StreamEffects.add(call.arguments(), options.idAt(), id, options.needsRedis8() ? null : trimmed));
+        call.effects()
+                .propagate(StreamEffects.add(
+                        call.arguments(), options.idAt(), id, options.needsRedis8() ? null : trimmed));
         if (isNew) {
             StreamProducerCommands.applyDirectives(call, entry);
         }
         if (options.message() != null) {
             stream.editProducers().record(options.message(), id);
-            call.propagate(StreamEffects.record(key, options.message(), id));
+            call.effects().propagate(StreamEffects.record(key, options.message(), id));
         }
-        call.changed(entry, EventClass.STREAM, "xadd");
+        call.keys().changed(entry, EventClass.STREAM, "xadd");
         if (trimmed != null) {
             if (options.needsRedis8()) {
-                call.propagate(StreamEffects.trim(key, trimmed));
+                call.effects().propagate(StreamEffects.trim(key, trimmed));
             }
-            call.event(EventClass.STREAM, "xtrim", key);
+            call.events().publish(EventClass.STREAM, "xtrim", key);
         }
     }
 
@@ -154,7 +157,7 @@ final class StreamCommands {
 
     private static void trim(Call call) {
         StreamTrimOptions options = StreamTrimOptions.ofTrim(call);
-        Entry entry = call.write(call.argument(1), StreamValue.class);
+        Entry entry = call.keys().write(call.argument(1), StreamValue.class);
         if (entry == null || options.trim() == null) {
             call.reply().integer(0);
             return;
@@ -162,14 +165,14 @@ final class StreamCommands {
         StreamTrim.Result result = valueOf(entry).trim(options.trim());
         StreamTrim trimmed = options.trim().repeating(result);
         if (trimmed != null) {
-            call.changed(entry, EventClass.STREAM, "xtrim");
-            call.propagate(StreamEffects.trim(call.argument(1), trimmed));
+            call.keys().changed(entry, EventClass.STREAM, "xtrim");
+            call.effects().propagate(StreamEffects.trim(call.argument(1), trimmed));
         }
         call.reply().integer(result.removed());
     }
 
     private static void length(Call call) {
-        StreamValue stream = call.read(call.argument(1), StreamValue.class);
+        StreamValue stream = call.keys().read(call.argument(1), StreamValue.class);
         call.reply().integer(stream == null ? 0 : stream.size());
     }
 
@@ -213,8 +216,8 @@ final class StreamCommands {
         if (!maxDeletedId.equals(StreamId.MIN)) {
             stream.maxDeletedId(maxDeletedId);
         }
-        call.changedQuietly(entry);
-        call.event(EventClass.STREAM, "xsetid", entry);
+        call.keys().changedQuietly(entry);
+        call.events().publish(EventClass.STREAM, "xsetid", entry);
         call.reply().ok();
     }
 

@@ -51,7 +51,7 @@ final class StreamDeleteCommands {
     }
 
     private static void delete(Call call) {
-        Entry entry = call.write(call.argument(1), StreamValue.class);
+        Entry entry = call.keys().write(call.argument(1), StreamValue.class);
         int deleted = 0;
         if (entry != null) {
             StreamValue stream = StreamCommands.valueOf(entry);
@@ -59,14 +59,14 @@ final class StreamDeleteCommands {
                 deleted += stream.delete(id) ? 1 : 0;
             }
             if (deleted > 0) {
-                call.changed(entry, EventClass.STREAM, "xdel");
+                call.keys().changed(entry, EventClass.STREAM, "xdel");
             }
         }
         call.reply().integer(deleted);
     }
 
     private static void deleteByPolicy(Call call) {
-        Entry entry = call.write(call.argument(1), StreamValue.class);
+        Entry entry = call.keys().write(call.argument(1), StreamValue.class);
         Options options = Options.parse(call, 2);
         if (entry == null) {
             replyNotFound(call, options.count);
@@ -83,7 +83,7 @@ final class StreamDeleteCommands {
 
     /** As in Redis, a pending entry counts as deleted even if it was gone before. */
     private static void acknowledgeAndDelete(Call call) {
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         StreamGroup group = entry == null ? null : StreamCommands.valueOf(entry).group(call.argument(2));
         Options options = Options.parse(call, 3);
         if (entry == null || group == null) {
@@ -162,7 +162,7 @@ final class StreamDeleteCommands {
             } else if (named != null) {
                 requireRoomToAcknowledge(named, ids);
             }
-            call.slotOf(entry).changing(entry);
+            call.keys().slotOf(entry).changing(entry);
         }
 
         private void requireRoomToAcknowledge(StreamGroup group, StreamId[] ids) {
@@ -172,7 +172,7 @@ final class StreamDeleteCommands {
         private void requireEffectRoom(Stream<StreamId> ids, int groupBytes) {
             IntSummaryStatistics sizes = ids.mapToInt(id -> id.toBytes().length).summaryStatistics();
             long effects = StreamEffects.countFor(sizes.getCount());
-            call.requireEffectRoom(call.argument(1), effects, effects * groupBytes + sizes.getSum());
+            call.effects().requireRoom(call.argument(1), effects, effects * groupBytes + sizes.getSum());
         }
 
         /** Returns false if the entry was not pending. */
@@ -202,12 +202,12 @@ final class StreamDeleteCommands {
         void end(Entry entry) {
             byte[] key = call.argument(1);
             acknowledged.forEach(
-                    (group, ids) -> StreamEffects.acknowledge(key, group, ids).forEach(call::propagate));
-            StreamEffects.delete(key, deleted).forEach(call::propagate);
+                    (group, ids) -> StreamEffects.acknowledge(key, group, ids).forEach(call.effects()::propagate));
+            StreamEffects.delete(key, deleted).forEach(call.effects()::propagate);
             if (!deleted.isEmpty()) {
-                call.changed(entry, EventClass.STREAM, "xdel");
+                call.keys().changed(entry, EventClass.STREAM, "xdel");
             } else if (!acknowledged.isEmpty()) {
-                call.changedQuietly(entry);
+                call.keys().changedQuietly(entry);
             }
         }
     }

@@ -139,13 +139,13 @@ final class StreamGroupCommands {
             if (entriesReadAt != 0) {
                 effect[entriesReadAt] = Ascii.decimal(group.entriesRead());
             }
-            call.propagate(effect);
+            call.effects().propagate(effect);
         }
     }
 
     /** Finds the entry of the stream for XGROUP. The stream must exist. */
     private static Entry stream(Call call) {
-        Entry entry = call.write(call.argument(2), StreamValue.class);
+        Entry entry = call.keys().write(call.argument(2), StreamValue.class);
         if (entry == null) {
             throw new CommandException("ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
                     + " may want to use the MKSTREAM option to create an empty stream automatically.");
@@ -158,13 +158,13 @@ final class StreamGroupCommands {
     }
 
     private static void changed(Call call, Entry entry, String event) {
-        call.changedQuietly(entry);
-        call.event(EventClass.STREAM, event, entry);
+        call.keys().changedQuietly(entry);
+        call.events().publish(EventClass.STREAM, event, entry);
     }
 
     private static void create(Call call) {
         Options options = Options.parse(call, true);
-        Entry entry = options.makesStream ? call.write(call.argument(2), StreamValue.class) : stream(call);
+        Entry entry = options.makesStream ? call.keys().write(call.argument(2), StreamValue.class) : stream(call);
         if (call.count() > 8) {
             throw malformed(call, "XGROUP");
         }
@@ -179,9 +179,9 @@ final class StreamGroupCommands {
             throw new CommandException("BUSYGROUP Consumer Group name already exists");
         }
         if (entry == null) {
-            call.requireEffectRoom(call.argument(2), 1, 0); // for the settings
-            entry = call.writeOrAdd(call.argument(2), StreamValue.class, StreamValue::new);
-            call.changed(entry);
+            call.effects().requireRoom(call.argument(2), 1, 0); // for the settings
+            entry = call.keys().writeOrAdd(call.argument(2), StreamValue.class, StreamValue::new);
+            call.keys().changed(entry);
         }
         StreamValue stream = StreamCommands.valueOf(entry);
         options.apply(call, stream, stream.addGroup(call.argument(3), id, StreamGroup.UNKNOWN));
@@ -214,7 +214,7 @@ final class StreamGroupCommands {
         boolean removed = StreamCommands.valueOf(entry).removeGroup(call.argument(3));
         if (removed) {
             changed(call, entry, "xgroup-destroy");
-            call.wakeWaiting(entry);
+            call.keys().wakeWaiting(entry);
         }
         call.reply().integer(removed ? 1 : 0);
     }
@@ -247,17 +247,17 @@ final class StreamGroupCommands {
     // ---- XACK ----
 
     private static void acknowledge(Call call) {
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         StreamGroup group = entry == null ? null : StreamCommands.valueOf(entry).group(call.argument(2));
         int acknowledged = 0;
         if (entry != null && group != null) {
-            call.slotOf(entry).changing(entry);
+            call.keys().slotOf(entry).changing(entry);
             for (StreamId id : StreamIds.toIds(call.arguments(), 3, call.count())) {
                 acknowledged += group.acknowledge(id) ? 1 : 0;
             }
         }
         if (entry != null && acknowledged > 0) {
-            call.changedQuietly(entry);
+            call.keys().changedQuietly(entry);
         }
         call.reply().integer(acknowledged);
     }
@@ -288,7 +288,7 @@ final class StreamGroupCommands {
             throw CommandException.syntax();
         }
         Range range = call.count() == 3 ? null : Range.parse(call);
-        StreamValue stream = call.read(call.argument(1), StreamValue.class);
+        StreamValue stream = call.keys().read(call.argument(1), StreamValue.class);
         StreamGroup group = requireGroup(stream, call.argument(1), call.argument(2));
         if (range == null) {
             summary(call.reply(), group);

@@ -48,7 +48,7 @@ final class StreamInfoCommands {
     }
 
     private static StreamValue read(Call call) {
-        Entry entry = call.read(call.argument(2));
+        Entry entry = call.keys().read(call.argument(2));
         if (entry == null) {
             throw new CommandException("ERR no such key");
         }

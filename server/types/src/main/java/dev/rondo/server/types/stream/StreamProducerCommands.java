@@ -43,7 +43,7 @@ final class StreamProducerCommands {
         int messages = call.limits().streamIdmpMessages();
         if (!call.isApplying() && !stream.producers().hasSettings(seconds, messages)) {
             stream.editProducers().configure(seconds, messages);
-            call.propagate(StreamEffects.configure(entry.name(), seconds, messages));
+            call.effects().propagate(StreamEffects.configure(entry.name(), seconds, messages));
         }
     }
 
@@ -70,7 +70,7 @@ final class StreamProducerCommands {
         messages = messages == NOT_GIVEN ? present.maxMessages() : messages;
         if (!present.hasSettings(seconds, messages)) {
             stream.editProducers().configure(seconds, messages);
-            call.changedQuietly(entry);
+            call.keys().changedQuietly(entry);
         }
         call.reply().ok();
     }
@@ -92,7 +92,7 @@ final class StreamProducerCommands {
         StreamId known = call.mustObey() ? null : stream.producers().find(message, call.expiryTimeMs());
         if (known == null) {
             stream.editProducers().record(message, id);
-            call.changedQuietly(entry);
+            call.keys().changedQuietly(entry);
         } else {
             check(known.equals(id), "ERR IID already exists for this producer with a different stream ID");
         }

@@ -115,7 +115,7 @@ final class StreamRead implements KeyWait.Taker {
         StreamId[] behind = new StreamId[streams];
         boolean[] wantsLast = new boolean[streams];
         for (int i = 0; i < streams; i++) {
-            StreamValue stream = call.read(keys[i], StreamValue.class);
+            StreamValue stream = call.keys().read(keys[i], StreamValue.class);
             if (options.group != null) {
                 requireGroup(stream, keys[i], options.group);
             }
@@ -270,7 +270,8 @@ final class StreamRead implements KeyWait.Taker {
     private void requireEffectRoom(Call call, byte[] groupName, byte[] consumerName) {
         Set<StreamGroup> seen = new HashSet<>();
         for (int i = 0; i < keys.length; i++) {
-            Entry entry = call.slotOf(keys[i]).isLockedByMe() ? call.peek(keys[i]) : null;
+            Entry entry =
+                    call.keys().slotOf(keys[i]).isLockedByMe() ? call.keys().peek(keys[i]) : null;
             if (entry == null) {
                 continue;
             }
@@ -316,7 +317,7 @@ final class StreamRead implements KeyWait.Taker {
     }
 
     private static @Nullable Entry reach(Call call, byte[] key) {
-        return call.slotOf(key).isLockedByMe() ? call.read(key) : null;
+        return call.keys().slotOf(key).isLockedByMe() ? call.keys().read(key) : null;
     }
 
     private boolean serve(Call call, Entry entry, StreamId id, boolean onlyLast) {
@@ -507,8 +508,8 @@ final class StreamRead implements KeyWait.Taker {
     @Override
     public void take(Call call, byte[] key) {
         for (byte[] each : keys) {
-            if (call.slotOf(each).isLockedByMe()) {
-                StreamValue stream = call.read(each, StreamValue.class);
+            if (call.keys().slotOf(each).isLockedByMe()) {
+                StreamValue stream = call.keys().read(each, StreamValue.class);
                 if (options.group != null) {
                     requireGroup(stream, each, options.group);
                 }

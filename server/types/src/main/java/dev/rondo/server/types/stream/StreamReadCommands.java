@@ -51,7 +51,7 @@ final class StreamReadCommands {
             }
             count = Math.max(0, call.longArgument(i + 1));
         }
-        StreamValue stream = call.read(call.argument(1), StreamValue.class);
+        StreamValue stream = call.keys().read(call.argument(1), StreamValue.class);
         if (stream == null) {
             call.reply().array(0);
         } else if (count == 0) {

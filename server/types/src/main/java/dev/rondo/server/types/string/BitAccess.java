@@ -2,6 +2,7 @@ package dev.rondo.server.types.string;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
+import dev.rondo.server.command.CallKeys;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.keyspace.Entry;
@@ -42,13 +43,13 @@ record BitAccess(LongSupplier maxStringBytes) {
         return offset;
     }
 
-    /** As {@link Call#editString}, for the command's key and up to a bit. */
+    /** As {@link CallKeys#editString}, for the command's key and up to a bit. */
     static Entry edit(Call call, @Nullable Entry present, long lastBit) {
-        return call.editString(call.argument(1), present, (int) (lastBit >>> 3) + 1);
+        return call.keys().editString(call.argument(1), present, (int) (lastBit >>> 3) + 1);
     }
 
     /** Publishes the event of written bits. */
     static void tell(Call call) {
-        call.event(EventClass.STRING, "setbit", call.argument(1));
+        call.events().publish(EventClass.STRING, "setbit", call.argument(1));
     }
 }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
@@ -165,7 +166,7 @@ final class BitFieldCommands {
     // ---- execution ----
 
     private static void read(Call call, List<Step> steps) {
-        StringBytes string = Objects.requireNonNullElse(call.readString(call.argument(1)), StringValue.EMPTY);
+        StringBytes string = Objects.requireNonNullElse(call.keys().readString(call.argument(1)), StringValue.EMPTY);
         call.reply().array(steps.size());
         for (Step step : steps) {
             call.reply().integer(step.field.read(string, step.offset));
@@ -177,8 +178,8 @@ final class BitFieldCommands {
      * this length even if all of them fail. As in Redis, there is no event for growth alone.
      */
     private static void write(Call call, List<Step> steps, long lastBit) {
-        Entry present = call.write(call.argument(1));
-        int length = present == null ? 0 : Call.bytesOf(present).length();
+        Entry present = call.keys().write(call.argument(1));
+        int length = present == null ? 0 : Entries.bytesOf(present).length();
         Entry entry = BitAccess.edit(call, present, lastBit);
         StringBytes string = entry.string();
         boolean grown = string.length() != length;
@@ -188,7 +189,7 @@ final class BitFieldCommands {
             changed |= apply(call, step, string, grown);
         }
         if (changed || grown) {
-            call.changed(entry);
+            call.keys().changed(entry);
         }
         if (changed) {
             BitAccess.tell(call);

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
@@ -61,14 +62,14 @@ final class BitmapCommands {
     private void setBit(Call call) {
         long offset = access.offset(call, call.argument(2));
         boolean bit = Arguments.toLong(call.argument(3), 0, 1, "ERR bit is not an integer or out of range") == 1;
-        Entry present = call.write(call.argument(1));
-        int length = present == null ? 0 : Call.bytesOf(present).length();
+        Entry present = call.keys().write(call.argument(1));
+        int length = present == null ? 0 : Entries.bytesOf(present).length();
         Entry entry = BitAccess.edit(call, present, offset);
         StringBytes string = entry.string();
         boolean former = Bitmap.get(string, offset);
         Bitmap.set(string, offset, bit);
         if (former != bit || string.length() != length) {
-            call.changed(entry);
+            call.keys().changed(entry);
             BitAccess.tell(call);
         }
         call.reply().integer(former ? 1 : 0);
@@ -76,7 +77,7 @@ final class BitmapCommands {
 
     private void getBit(Call call) {
         long offset = access.offset(call, call.argument(2));
-        StringBytes string = call.readString(call.argument(1));
+        StringBytes string = call.keys().readString(call.argument(1));
         boolean isSet = string != null && offset >> 3 < string.length() && Bitmap.get(string, offset);
         call.reply().integer(isSet ? 1 : 0);
     }
@@ -113,7 +114,7 @@ final class BitmapCommands {
         long start = call.count() > 2 ? call.longArgument(2) : 0;
         long end = call.count() > 3 ? call.longArgument(3) : -1;
         boolean inBits = call.count() == 5 && isInBits(call.argument(4));
-        StringBytes string = call.readString(call.argument(1));
+        StringBytes string = call.keys().readString(call.argument(1));
         if (string == null || start < 0 && end < 0 && start > end) {
             call.reply().integer(0);
             return;
@@ -135,7 +136,7 @@ final class BitmapCommands {
         boolean inBits = call.count() == 6 && isInBits(call.argument(5));
         boolean endless = call.count() < 5;
         long end = endless ? -1 : call.longArgument(4);
-        StringBytes string = call.readString(call.argument(1));
+        StringBytes string = call.keys().readString(call.argument(1));
         if (string == null) {
             call.reply().integer(-bit);
             return;
@@ -168,19 +169,19 @@ final class BitmapCommands {
         RepeatedKeys.check(call, 3, call.count());
         List<StringBytes> operands = new ArrayList<>();
         for (int i = 3; i < call.count(); i++) {
-            operands.add(Objects.requireNonNullElse(call.readString(call.argument(i)), StringValue.EMPTY));
+            operands.add(Objects.requireNonNullElse(call.keys().readString(call.argument(i)), StringValue.EMPTY));
         }
         int length = operands.stream().mapToInt(StringBytes::length).max().orElse(0);
         byte[] target = call.argument(2);
         if (length == 0) {
-            call.delete(target);
+            call.keys().delete(target);
         } else {
-            call.requireRoom(StringValue.storedBytes(length));
+            call.memory().requireRoom(StringValue.storedBytes(length));
             Object result = StringValue.padded(
                     StringValue.EMPTY, length, call.databases().memory().chunks());
             Bitmap.combine(operation, operands, StringValue.view(result));
-            call.set(target, result);
-            call.event(EventClass.STRING, "set", target);
+            call.keys().set(target, result);
+            call.events().publish(EventClass.STRING, "set", target);
         }
         call.reply().integer(length);
     }

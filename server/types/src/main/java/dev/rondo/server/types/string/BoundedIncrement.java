@@ -3,6 +3,7 @@ package dev.rondo.server.types.string;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.ExpiryOption;
 import dev.rondo.server.command.FloatIncrement;
@@ -109,8 +110,8 @@ final class BoundedIncrement {
             throw new CommandException(EMPTY_RANGE);
         }
         long expireAtMs = expireAtMs();
-        Entry present = call.write(key);
-        long old = present == null ? 0 : CounterCommands.toLong(Call.stringOf(present));
+        Entry present = call.keys().write(key);
+        long old = present == null ? 0 : CounterCommands.toLong(Entries.stringOf(present));
         long sum = old + increment;
         boolean overflows = (sum < old) != (increment < 0);
         if (overflows || sum < lower || upper < sum) {
@@ -147,7 +148,7 @@ final class BoundedIncrement {
             throw new CommandException(EMPTY_RANGE);
         }
         long expireAtMs = expireAtMs();
-        Entry present = call.write(key);
+        Entry present = call.keys().write(key);
         LongDouble old = present == null ? LongDouble.ZERO : floatOf(present);
         LongDouble sum = old.plus(increment);
         if (sum == null || sum.isLessThan(lower) || upper.isLessThan(sum)) {
@@ -163,7 +164,7 @@ final class BoundedIncrement {
     }
 
     private static LongDouble floatOf(Entry entry) {
-        byte[] text = CounterCommands.textOf(Call.stringOf(entry));
+        byte[] text = CounterCommands.textOf(Entries.stringOf(entry));
         return finite(FloatIncrement.parse(text, FloatIncrement.NOT_A_FLOAT), "ERR value cannot be Infinity");
     }
 
@@ -198,14 +199,14 @@ final class BoundedIncrement {
             return;
         }
         byte[] text = StringValue.bytes(value);
-        call.requireEffectRoom(0, text.length);
-        Entry entry = call.set(key, present, value, !persist);
-        call.event(EventClass.STRING, event, key);
+        call.effects().requireRoom(0, text.length);
+        Entry entry = call.keys().set(key, present, value, !persist);
+        call.events().publish(EventClass.STRING, event, key);
         if (expires) {
-            call.expireAt(entry, expireAtMs);
-            call.event(EventClass.GENERIC, "expire", key);
+            call.keys().expireAt(entry, expireAtMs);
+            call.events().publish(EventClass.GENERIC, "expire", key);
         } else if (persist && hadExpiry) {
-            call.event(EventClass.GENERIC, "persist", key);
+            call.events().publish(EventClass.GENERIC, "persist", key);
         }
         StringCommands.propagateSet(call, key, text, expires ? expireAtMs : Entry.NO_EXPIRY, !persist);
     }

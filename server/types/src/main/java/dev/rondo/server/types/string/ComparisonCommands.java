@@ -6,6 +6,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
 import dev.rondo.server.datatype.StringType;
@@ -61,7 +62,7 @@ final class ComparisonCommands {
         if (call.count() != WITH_CONDITION) {
             throw CommandException.wrongArity(call.spec().fullName());
         }
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         deleteIf(call, entry != null && delExCondition(call, entry).holds(entry.string()));
     }
 
@@ -78,21 +79,21 @@ final class ComparisonCommands {
     }
 
     private static void delIfEq(Call call) {
-        Entry entry = call.write(call.argument(1));
-        deleteIf(call, entry != null && Call.bytesOf(entry).hasBytes(call.argument(2)));
+        Entry entry = call.keys().write(call.argument(1));
+        deleteIf(call, entry != null && Entries.bytesOf(entry).hasBytes(call.argument(2)));
     }
 
     private static void deleteIf(Call call, boolean condition) {
         byte[] key = call.argument(1);
-        boolean deleted = condition && call.delete(key);
+        boolean deleted = condition && call.keys().delete(key);
         if (deleted) {
-            call.propagate(KeyExpiry.DEL, key);
+            call.effects().propagate(KeyExpiry.DEL, key);
         }
         call.reply().integer(deleted ? 1 : 0);
     }
 
     private static void digest(Call call) {
-        StringBytes string = call.readString(call.argument(1));
+        StringBytes string = call.keys().readString(call.argument(1));
         if (string == null) {
             call.reply().nullBulk();
         } else {

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.FloatIncrement;
@@ -46,14 +47,14 @@ final class CounterCommands {
 
     private static void add(Call call, long increment) {
         byte[] key = call.argument(1);
-        Entry entry = call.write(key);
-        long old = entry == null ? 0 : toLong(Call.stringOf(entry));
+        Entry entry = call.keys().write(key);
+        long old = entry == null ? 0 : toLong(Entries.stringOf(entry));
         long sum = old + increment;
         if (((old ^ sum) & (increment ^ sum)) < 0) {
             throw new CommandException("ERR increment or decrement would overflow");
         }
-        call.set(key, entry, sum, true);
-        call.event(EventClass.STRING, "incrby", key);
+        call.keys().set(key, entry, sum, true);
+        call.events().publish(EventClass.STRING, "incrby", key);
         call.reply().integer(sum);
     }
 
@@ -69,12 +70,12 @@ final class CounterCommands {
     private static void addFloat(Call call) {
         byte[] key = call.argument(1);
         byte[] addend = call.argument(2);
-        Entry entry = call.write(key);
-        Object old = entry == null ? Long.valueOf(0) : Call.stringOf(entry);
+        Entry entry = call.keys().write(key);
+        Object old = entry == null ? Long.valueOf(0) : Entries.stringOf(entry);
         byte[] text = new FloatIncrement(addend).addTo(textOf(old), FloatIncrement.NOT_A_FLOAT);
-        call.requireEffectRoom(0, text.length);
-        call.set(key, entry, text, true);
-        call.event(EventClass.STRING, "incrbyfloat", key);
+        call.effects().requireRoom(0, text.length);
+        call.keys().set(key, entry, text, true);
+        call.events().publish(EventClass.STRING, "incrbyfloat", key);
         StringCommands.propagateSet(call, key, text, Entry.NO_EXPIRY, true);
         call.reply().bulk(text);
     }

@@ -6,6 +6,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RepeatedKeys;
@@ -75,12 +76,12 @@ final class HyperLogLogCommands {
 
     /** The HyperLogLog of an entry, only for reading. */
     private static HyperLogLog of(Call call, Entry entry) {
-        StringBytes string = Call.bytesOf(entry);
+        StringBytes string = Entries.bytesOf(entry);
         if (!HyperLogLog.isOne(string)) {
             throw new CommandException("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }
         if (string.length() > MemoryBudget.UNRESERVED_BYTES) { // a client has appended to a sparse string
-            call.requireWorkingRoom(3L * string.length());
+            call.memory().requireWorkingRoom(3L * string.length());
         }
         return new HyperLogLog(string);
     }
@@ -88,24 +89,27 @@ final class HyperLogLogCommands {
     /** As {@link #of}, for changes. {@link #store} must follow them. The string becomes "raw", as in Redis. */
     private static HyperLogLog edit(Call call, Entry entry) {
         of(call, entry);
-        StringEditing.prepare(call.slotOf(entry), entry, 0);
+        StringEditing.prepare(call.keys().slotOf(entry), entry, 0);
         return new HyperLogLog(entry.string());
     }
 
     /** Stores the changes that were not made in place. Nobody is notified. */
     private static void store(Call call, Entry entry, HyperLogLog sketch) {
         if (sketch.isCopy()) {
-            call.slotOf(entry).setValue(entry, new RawString(sketch.string().toByteArray()));
+            call.keys()
+                    .slotOf(entry)
+                    .setValue(entry, new RawString(sketch.string().toByteArray()));
         }
     }
 
     /** Stores a new or changed HyperLogLog under the command's key. */
     private static void write(Call call, @Nullable Entry entry, HyperLogLog sketch) {
         if (entry == null) {
-            call.set(call.argument(1), null, new RawString(sketch.string().toByteArray()), false);
+            call.keys()
+                    .set(call.argument(1), null, new RawString(sketch.string().toByteArray()), false);
         } else {
             store(call, entry, sketch);
-            call.changed(entry);
+            call.keys().changed(entry);
         }
     }
 
@@ -118,15 +122,15 @@ final class HyperLogLogCommands {
         byte[][] effect = Arrays.copyOfRange(call.arguments(), from - 2, to);
         effect[0] = call.argument(0);
         effect[1] = call.argument(1);
-        call.propagate(effect);
+        call.effects().propagate(effect);
     }
 
     // ---- adding and counting ----
 
     private static void add(Call call) {
         byte[] key = call.argument(1);
-        call.requireEffectRoom(key, 2, 0);
-        Entry entry = call.write(key);
+        call.effects().requireRoom(key, 2, 0);
+        Entry entry = call.keys().write(key);
         HyperLogLog sketch = entry == null ? HyperLogLog.empty() : edit(call, entry);
         boolean wasDense = sketch.isDense();
         boolean changed = entry == null;
@@ -148,14 +152,14 @@ final class HyperLogLogCommands {
             write(call, entry, sketch);
             propagateElements(call, 2, denseFrom == 0 ? added : denseFrom);
             if (denseFrom != 0) {
-                call.propagate(PFDEBUG, TODENSE, key);
+                call.effects().propagate(PFDEBUG, TODENSE, key);
                 if (denseFrom < added) {
                     propagateElements(call, denseFrom, added);
                 }
             }
         }
         if (changed && update != Update.CORRUPT) {
-            call.event(EventClass.STRING, PFADD, key);
+            call.events().publish(EventClass.STRING, PFADD, key);
         }
         if (update == Update.CORRUPT) {
             throw corrupt();
@@ -170,7 +174,7 @@ final class HyperLogLogCommands {
             call.reply().integer(HyperLogLog.count(registers));
             return;
         }
-        Entry entry = call.read(call.argument(1));
+        Entry entry = call.keys().read(call.argument(1));
         call.reply().integer(entry == null ? 0 : count(call, entry));
     }
 
@@ -179,7 +183,8 @@ final class HyperLogLogCommands {
      * same.
      */
     private static long count(Call call, Entry entry) {
-        boolean mayWrite = call.mustObey() || call.mayMaintain(call.slotOf(entry));
+        boolean mayWrite =
+                call.mustObey() || call.maintenance().isAllowed(call.keys().slotOf(entry));
         HyperLogLog sketch = mayWrite ? edit(call, entry) : of(call, entry);
         if (sketch.isUpToDate()) {
             return sketch.remembered();
@@ -206,7 +211,7 @@ final class HyperLogLogCommands {
         RepeatedKeys.check(call, from, call.count());
         boolean dense = false;
         for (int i = from; i < call.count(); i++) {
-            Entry entry = call.read(call.argument(i));
+            Entry entry = call.keys().read(call.argument(i));
             if (entry == null) {
                 continue;
             }
@@ -221,10 +226,10 @@ final class HyperLogLogCommands {
 
     private static void merge(Call call) {
         byte[] key = call.argument(1);
-        call.requireEffectRoom(key, 2, 0);
+        call.effects().requireRoom(key, 2, 0);
         byte[] registers = HyperLogLog.newRegisters();
         boolean dense = mergeInto(registers, call, 1);
-        Entry entry = call.write(key);
+        Entry entry = call.keys().write(key);
         HyperLogLog target = entry == null ? HyperLogLog.empty() : edit(call, entry);
         if (dense && !target.makeDense()) {
             throw corrupt();
@@ -233,11 +238,11 @@ final class HyperLogLogCommands {
         target.mergeFrom(registers, maxSparseBytes(call));
         write(call, entry, target);
         if (target.isDense() && !wasDense) {
-            call.propagate(call.argument(0), key); // creates a missing key
-            call.propagate(PFDEBUG, TODENSE, key);
+            call.effects().propagate(call.argument(0), key); // creates a missing key
+            call.effects().propagate(PFDEBUG, TODENSE, key);
         }
-        call.propagate(call.arguments());
-        call.event(EventClass.STRING, PFADD, key);
+        call.effects().propagate(call.arguments());
+        call.events().publish(EventClass.STRING, PFADD, key);
         call.reply().ok();
     }
 
@@ -245,7 +250,7 @@ final class HyperLogLogCommands {
 
     private static void debug(Call call) {
         byte[] word = call.argument(1);
-        Entry entry = call.write(call.argument(2));
+        Entry entry = call.keys().write(call.argument(2));
         if (entry == null) {
             throw new CommandException("ERR The specified key does not exist");
         }
@@ -279,8 +284,8 @@ final class HyperLogLogCommands {
             throw corrupt();
         }
         store(call, entry, sketch);
-        call.changedQuietly(entry);
-        call.propagate(PFDEBUG, TODENSE, entry.name());
+        call.keys().changedQuietly(entry);
+        call.effects().propagate(PFDEBUG, TODENSE, entry.name());
         return true;
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.ExpiryOption;
 import dev.rondo.server.command.Flag;
@@ -100,7 +101,7 @@ final class StringCommands {
     }
 
     private static void get(Call call) {
-        replyWithValue(call.reply(), call.read(call.argument(1)));
+        replyWithValue(call.reply(), call.keys().read(call.argument(1)));
     }
 
     /** SET returns the value of the key only with the option GET, and needs it also for a condition. */
@@ -116,7 +117,7 @@ final class StringCommands {
     }
 
     private static void set(Call call) {
-        call.requireRoomToCopy(call.argument(2).length);
+        call.memory().requireRoomToCopy(call.argument(2).length);
         if (call.count() == 3) {
             set(call, call.argument(1), call.argument(2));
             call.reply().ok();
@@ -127,20 +128,20 @@ final class StringCommands {
 
     /** Sets a key to a string and removes its expiry. */
     private static Entry set(Call call, byte[] key, byte[] value) {
-        Entry entry = call.set(key, StringValue.of(value));
-        call.event(EventClass.STRING, "set", key);
+        Entry entry = call.keys().set(key, StringValue.of(value));
+        call.events().publish(EventClass.STRING, "set", key);
         return entry;
     }
 
     private static void expireAt(Call call, Entry entry, long atMs) {
-        call.expireAt(entry, atMs);
-        call.event(EventClass.GENERIC, "expire", entry);
+        call.keys().expireAt(entry, atMs);
+        call.events().publish(EventClass.GENERIC, "expire", entry);
     }
 
     /** The new expiry replaces the old one. Removing that first would write counters that all event loops share. */
     private static void setExpiring(Call call, byte[] key, @Nullable Entry present, byte[] value, long atMs) {
-        Entry entry = call.overwrite(key, present, StringValue.of(value), /* keepExpiry= */ true);
-        call.event(EventClass.STRING, "set", key);
+        Entry entry = call.keys().overwrite(key, present, StringValue.of(value), /* keepExpiry= */ true);
+        call.events().publish(EventClass.STRING, "set", key);
         expireAt(call, entry, atMs);
         propagateSet(call, key, value, atMs, false);
     }
@@ -149,11 +150,11 @@ final class StringCommands {
         byte[] key = call.argument(1);
         byte[] value = call.argument(2);
         long expireAtMs = options.expireAtMs(call);
-        Entry present = options.get() ? call.read(key) : call.write(key);
+        Entry present = options.get() ? call.keys().read(key) : call.keys().write(key);
         boolean allowed = options.allow(present);
         if (options.get()) {
             replyWithValue(call.reply(), present);
-            call.requireWholeReply();
+            call.memory().requireWholeReply();
         }
         if (!allowed) {
             if (!options.get()) {
@@ -166,8 +167,8 @@ final class StringCommands {
         } else if (options.hasExpiry()) {
             setExpiring(call, key, present, value, expireAtMs);
         } else {
-            call.overwrite(key, present, StringValue.of(value), options.keepTtl());
-            call.event(EventClass.STRING, "set", key);
+            call.keys().overwrite(key, present, StringValue.of(value), options.keepTtl());
+            call.events().publish(EventClass.STRING, "set", key);
             propagateSet(call, key, value, Entry.NO_EXPIRY, options.keepTtl());
         }
         if (!options.get()) {
@@ -178,32 +179,32 @@ final class StringCommands {
     /** Takes the place of storing a string with an expiry in the past. */
     static void expireAtOnce(Call call, byte[] key) {
         call.stats().expired++;
-        if (call.delete(key)) {
-            call.propagate(KeyExpiry.DEL, key);
+        if (call.keys().delete(key)) {
+            call.effects().propagate(KeyExpiry.DEL, key);
         }
     }
 
     /** Propagates a SET. {@code keepTtl} counts only if the expiry is {@link Entry#NO_EXPIRY}. */
     static void propagateSet(Call call, byte[] key, byte[] value, long expireAtMs, boolean keepTtl) {
         if (expireAtMs != Entry.NO_EXPIRY) {
-            call.propagate(SET, key, value, PXAT, Ascii.decimal(expireAtMs));
+            call.effects().propagate(SET, key, value, PXAT, Ascii.decimal(expireAtMs));
         } else if (keepTtl) {
-            call.propagate(SET, key, value, KEEPTTL);
+            call.effects().propagate(SET, key, value, KEEPTTL);
         } else {
-            call.propagate(SET, key, value);
+            call.effects().propagate(SET, key, value);
         }
     }
 
     private static void setNx(Call call) {
         byte[] key = call.argument(1);
         byte[] value = call.argument(2);
-        if (call.write(key) != null) {
+        if (call.keys().write(key) != null) {
             call.reply().integer(0);
             return;
         }
-        call.requireRoomToCopy(value.length);
+        call.memory().requireRoomToCopy(value.length);
         set(call, key, value);
-        call.propagate(SET, key, value);
+        call.effects().propagate(SET, key, value);
         call.reply().integer(1);
     }
 
@@ -211,47 +212,47 @@ final class StringCommands {
         byte[] key = call.argument(1);
         byte[] value = call.argument(3);
         long expireAtMs = KeyExpiry.toUnixMs(call, call.longArgument(2), seconds, false);
-        call.requireRoomToCopy(value.length);
-        setExpiring(call, key, call.write(key), value, expireAtMs);
+        call.memory().requireRoomToCopy(value.length);
+        setExpiring(call, key, call.keys().write(key), value, expireAtMs);
         call.reply().ok();
     }
 
     private static void getSet(Call call) {
         byte[] key = call.argument(1);
         byte[] value = call.argument(2);
-        call.requireRoomToCopy(value.length);
-        Entry present = call.read(key);
+        call.memory().requireRoomToCopy(value.length);
+        Entry present = call.keys().read(key);
         replyWithValue(call.reply(), present);
-        call.requireWholeReply();
-        call.overwrite(key, present, StringValue.of(value), false);
-        call.event(EventClass.STRING, "set", key);
-        call.propagate(SET, key, value);
+        call.memory().requireWholeReply();
+        call.keys().overwrite(key, present, StringValue.of(value), false);
+        call.events().publish(EventClass.STRING, "set", key);
+        call.effects().propagate(SET, key, value);
     }
 
     private static void getDel(Call call) {
         byte[] key = call.argument(1);
-        replyWithValue(call.reply(), call.read(key));
-        call.requireWholeReply();
-        if (call.delete(key)) {
-            call.propagate(KeyExpiry.DEL, key);
+        replyWithValue(call.reply(), call.keys().read(key));
+        call.memory().requireWholeReply();
+        if (call.keys().delete(key)) {
+            call.effects().propagate(KeyExpiry.DEL, key);
         }
     }
 
     private static void getEx(Call call) {
         byte[] key = call.argument(1);
         StringOptions options = StringOptions.ofGetEx(call.arguments());
-        Entry entry = call.read(key);
+        Entry entry = call.keys().read(key);
         if (entry == null) {
             call.reply().nullBulk();
             return;
         }
-        StringBytes string = Call.bytesOf(entry);
+        StringBytes string = Entries.bytesOf(entry);
         long expireAtMs = options.expireAtMs(call);
         string.reply(call.reply(), 0, string.length());
-        call.requireWholeReply();
+        call.memory().requireWholeReply();
         if (options.isAbsolute() && call.isPast(expireAtMs)) {
-            call.delete(key);
-            call.propagate(KeyExpiry.DEL, key);
+            call.keys().delete(key);
+            call.effects().propagate(KeyExpiry.DEL, key);
         } else if (options.hasExpiry()) {
             KeyExpiry.set(call, entry, expireAtMs);
         } else if (options.persist()) {
@@ -263,7 +264,7 @@ final class StringCommands {
         ReplyWriter reply = call.reply();
         reply.array(call.count() - 1);
         for (int i = 1; i < call.count(); i++) {
-            Entry entry = call.read(call.argument(i));
+            Entry entry = call.keys().read(call.argument(i));
             replyWithValue(reply, entry != null && entry.type() == StringType.STRING ? entry : null);
         }
     }
@@ -277,7 +278,7 @@ final class StringCommands {
     private static void mSetNx(Call call) {
         requirePairs(call);
         for (int i = 1; i < call.count(); i += 2) {
-            if (call.write(call.argument(i)) != null) {
+            if (call.keys().write(call.argument(i)) != null) {
                 call.reply().integer(0);
                 return;
             }
@@ -285,7 +286,7 @@ final class StringCommands {
         setPairs(call);
         byte[][] effect = call.arguments().clone();
         effect[0] = MSET;
-        call.propagate(effect);
+        call.effects().propagate(effect);
         call.reply().integer(1);
     }
 
@@ -299,22 +300,22 @@ final class StringCommands {
         long expireAtMs = options.expireAtMs(call);
         long bytes = 0;
         for (int i = 2; i < end; i += 2) {
-            if (!options.allow(call.peek(call.argument(i)))) {
+            if (!options.allow(call.keys().peek(call.argument(i)))) {
                 call.reply().integer(0);
                 return;
             }
             bytes += call.argument(i + 1).length;
         }
-        call.requireRoomToCopy(bytes);
-        call.requireEffectRoom(pairs, pairs * (SET.length + PXAT.length + Ascii.MAX_LONG_DIGITS));
+        call.memory().requireRoomToCopy(bytes);
+        call.effects().requireRoom(pairs, pairs * (SET.length + PXAT.length + Ascii.MAX_LONG_DIGITS));
         for (int i = 2; i < end; i += 2) {
             byte[] key = call.argument(i);
             byte[] value = call.argument(i + 1);
-            Entry entry = call.overwrite(key, call.write(key), StringValue.of(value), options.keepTtl());
+            Entry entry = call.keys().overwrite(key, call.keys().write(key), StringValue.of(value), options.keepTtl());
             if (options.hasExpiry()) {
                 expireAt(call, entry, expireAtMs);
             }
-            call.event(EventClass.STRING, "set", key); // Redis has the other order in SET
+            call.events().publish(EventClass.STRING, "set", key); // Redis has the other order in SET
             propagateSet(call, key, value, expireAtMs, options.keepTtl());
         }
         call.reply().integer(1);
@@ -340,7 +341,7 @@ final class StringCommands {
         for (int i = 2; i < call.count(); i += 2) {
             bytes += call.argument(i).length;
         }
-        call.requireRoomToCopy(bytes);
+        call.memory().requireRoomToCopy(bytes);
         for (int i = 1; i < call.count(); i += 2) {
             set(call, call.argument(i), call.argument(i + 1));
         }
@@ -353,7 +354,7 @@ final class StringCommands {
         } else if (entry.packing() == Packing.INTEGER) {
             reply.bulkLong((Long) entry.value());
         } else {
-            StringBytes string = Call.bytesOf(entry);
+            StringBytes string = Entries.bytesOf(entry);
             string.reply(reply, 0, string.length());
         }
     }

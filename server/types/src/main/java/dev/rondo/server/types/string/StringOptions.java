@@ -2,6 +2,7 @@ package dev.rondo.server.types.string;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.ExpiryOption;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
@@ -101,7 +102,7 @@ final class StringOptions {
         if (present == null) {
             return !onlyIfPresent && (condition == null || condition.holdsForMissingKey());
         }
-        return !onlyIfAbsent && (condition == null || condition.holds(Call.bytesOf(present)));
+        return !onlyIfAbsent && (condition == null || condition.holds(Entries.bytesOf(present)));
     }
 
     boolean get() {

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.datatype.StringType;
@@ -65,29 +66,29 @@ final class StringPartCommands {
     private void append(Call call) {
         byte[] key = call.argument(1);
         byte[] more = call.argument(2);
-        Entry entry = call.write(key);
+        Entry entry = call.keys().write(key);
         if (entry == null) {
-            call.requireRoomToCopy(more.length);
-            call.set(key, null, StringValue.of(more), false);
-            call.event(EventClass.STRING, "append", key);
+            call.memory().requireRoomToCopy(more.length);
+            call.keys().set(key, null, StringValue.of(more), false);
+            call.events().publish(EventClass.STRING, "append", key);
             call.reply().integer(more.length);
             return;
         }
-        write(call, entry, Call.bytesOf(entry).length(), more, "append");
+        write(call, entry, Entries.bytesOf(entry).length(), more, "append");
     }
 
     /** Writes into the string of the command's key, which grows as necessary, and replies with its length. */
     private void write(Call call, @Nullable Entry present, long offset, byte[] patch, String event) {
         requireLength(call, offset > Integer.MAX_VALUE ? offset : offset + patch.length);
-        Entry entry = call.editString(call.argument(1), present, Math.toIntExact(offset + patch.length));
+        Entry entry = call.keys().editString(call.argument(1), present, Math.toIntExact(offset + patch.length));
         StringBytes string = entry.string();
         string.write((int) offset, StringBytes.of(patch));
-        call.changed(entry, EventClass.STRING, event);
+        call.keys().changed(entry, EventClass.STRING, event);
         call.reply().integer(string.length());
     }
 
     private static void strLen(Call call) {
-        StringBytes string = call.readString(call.argument(1));
+        StringBytes string = call.keys().readString(call.argument(1));
         call.reply().integer(string == null ? 0 : string.length());
     }
 
@@ -98,8 +99,8 @@ final class StringPartCommands {
         if (offset < 0) {
             throw new CommandException("ERR offset is out of range");
         }
-        Entry entry = call.write(key);
-        int length = entry == null ? 0 : Call.bytesOf(entry).length();
+        Entry entry = call.keys().write(key);
+        int length = entry == null ? 0 : Entries.bytesOf(entry).length();
         if (patch.length == 0) {
             call.reply().integer(length);
         } else {
@@ -120,7 +121,7 @@ final class StringPartCommands {
     private static void getRange(Call call) {
         long start = call.longArgument(2);
         long end = call.longArgument(3);
-        StringBytes value = call.readString(call.argument(1));
+        StringBytes value = call.keys().readString(call.argument(1));
         int length = value == null ? 0 : value.length();
         if (start < 0 && end < 0 && start > end) {
             call.reply().bulk(EMPTY);
@@ -138,8 +139,8 @@ final class StringPartCommands {
     // ---- LCS ----
 
     private static void lcs(Call call) {
-        Entry firstEntry = call.read(call.argument(1));
-        Entry secondEntry = call.read(call.argument(2));
+        Entry firstEntry = call.keys().read(call.argument(1));
+        Entry secondEntry = call.keys().read(call.argument(2));
         byte[] first = lcsOperand(call, firstEntry);
         byte[] second = lcsOperand(call, secondEntry);
         boolean index = false;
@@ -166,7 +167,7 @@ final class StringPartCommands {
         if (!CommonSubsequence.isPossible(first.length, second.length)) {
             throw new CommandException("ERR Insufficient memory, failed allocating transient memory for LCS");
         }
-        call.requireWorkingRoom(CommonSubsequence.workingBytes(first.length, second.length, lengthOnly));
+        call.memory().requireWorkingRoom(CommonSubsequence.workingBytes(first.length, second.length, lengthOnly));
         if (lengthOnly) {
             call.reply().integer(CommonSubsequence.length(first, second));
         } else if (index) {
@@ -183,7 +184,7 @@ final class StringPartCommands {
         if (entry.type() != StringType.STRING) {
             throw new CommandException("ERR The specified keys must contain string values");
         }
-        call.requireWorkingRoom(entry.string().length());
+        call.memory().requireWorkingRoom(entry.string().length());
         return StringValue.bytes(entry.value());
     }
 

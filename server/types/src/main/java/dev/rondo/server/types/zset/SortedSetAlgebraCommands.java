@@ -111,7 +111,7 @@ final class SortedSetAlgebraCommands {
         SortedSetInput[] inputs = new SortedSetInput[(int) keys];
         RepeatedKeys.check(call, countAt + 1, countAt + 1 + inputs.length);
         for (int i = 0; i < inputs.length; i++) {
-            inputs[i] = SortedSetInput.of(call, call.read(call.argument(countAt + 1 + i)));
+            inputs[i] = SortedSetInput.of(call, call.keys().read(call.argument(countAt + 1 + i)));
         }
         Options options = Options.parse(call, operation, use, countAt + 1 + inputs.length, inputs);
         switch (use) {
@@ -208,7 +208,7 @@ final class SortedSetAlgebraCommands {
                 int hash = HashTable.hash(member);
                 Total total = totals.find(member, hash);
                 if (total == null) {
-                    call.requireWorkingRoom(ObjectSize.MEMBER_BYTES);
+                    call.memory().requireWorkingRoom(ObjectSize.MEMBER_BYTES);
                     totals.add(new Total(member, hash, weighed));
                 } else {
                     total.score = aggregate.of(total.score, weighed);

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RandomPicks;
@@ -82,11 +83,11 @@ public final class SortedSetCommands {
     }
 
     public static @Nullable SortedSetValue read(Call call, int argument) {
-        return call.read(call.argument(argument), SortedSetValue.class);
+        return call.keys().read(call.argument(argument), SortedSetValue.class);
     }
 
     static SortedSetValue valueOf(Entry entry) {
-        return Call.valueOf(entry, SortedSetValue.class);
+        return Entries.valueOf(entry, SortedSetValue.class);
     }
 
     public static double toScore(byte[] text) {
@@ -116,7 +117,7 @@ public final class SortedSetCommands {
     public static void add(Call call, ZaddOptions options, double[] scores, byte[][] arguments) {
         ReplyWriter reply = call.reply();
         byte[] key = call.argument(1);
-        Entry entry = call.write(key, SortedSetValue.class);
+        Entry entry = call.keys().write(key, SortedSetValue.class);
         if (entry == null && options.onlyPresent()) {
             if (options.increment()) {
                 reply.nullBulk();
@@ -170,15 +171,15 @@ public final class SortedSetCommands {
 
     private static void written(Call call, @Nullable Entry entry, SortedSetValue set, int changes, String event) {
         if (entry == null) {
-            call.set(call.argument(1), null, set, false);
-            call.event(EventClass.ZSET, event, call.argument(1));
+            call.keys().set(call.argument(1), null, set, false);
+            call.events().publish(EventClass.ZSET, event, call.argument(1));
         } else if (changes > 0) {
-            call.changed(entry, EventClass.ZSET, event);
+            call.keys().changed(entry, EventClass.ZSET, event);
         }
     }
 
     private static void remove(Call call) {
-        Entry entry = call.write(call.argument(1), SortedSetValue.class);
+        Entry entry = call.keys().write(call.argument(1), SortedSetValue.class);
         int removed = 0;
         if (entry != null) {
             SortedSetValue set = valueOf(entry);
@@ -186,7 +187,7 @@ public final class SortedSetCommands {
                 removed += set.remove(call.argument(i)) ? 1 : 0;
             }
             if (removed > 0) {
-                call.changedOrEmptied(entry, EventClass.ZSET, "zrem");
+                call.keys().changedOrEmptied(entry, EventClass.ZSET, "zrem");
             }
         }
         call.reply().integer(removed);

@@ -27,7 +27,7 @@ final class SortedSetInput {
         if (entry == null) {
             return new SortedSetInput(null, null);
         }
-        call.requireRoomToKeep(entry);
+        call.memory().requireRoomToKeep(entry);
         Object value = entry.value();
         if (value instanceof SetValue set) {
             return new SortedSetInput(null, set);

@@ -66,7 +66,7 @@ final class SortedSetPopCommands {
         long count = counted
                 ? Arguments.toLong(call.argument(2), 0, Long.MAX_VALUE, "ERR value is out of range, must be positive")
                 : 1;
-        Entry entry = call.write(call.argument(1), SortedSetValue.class);
+        Entry entry = call.keys().write(call.argument(1), SortedSetValue.class);
         if (entry == null || count == 0) {
             call.reply().array(0);
             return;
@@ -154,14 +154,14 @@ final class SortedSetPopCommands {
             return --left[0] > 0;
         });
         reply.end();
-        call.requireWholeReply();
+        call.memory().requireWholeReply();
         remove(call, entry, highest, count);
     }
 
     private static void remove(Call call, Entry entry, boolean highest, int count) {
         SortedSetValue set = SortedSetCommands.valueOf(entry);
         set.removeRange(highest ? set.count() - count : 0, count);
-        call.changedOrEmptied(entry, EventClass.ZSET, highest ? "zpopmax" : "zpopmin");
-        call.propagate(highest ? ZPOPMAX : ZPOPMIN, entry.name(), Ascii.decimal(count));
+        call.keys().changedOrEmptied(entry, EventClass.ZSET, highest ? "zpopmax" : "zpopmin");
+        call.effects().propagate(highest ? ZPOPMAX : ZPOPMIN, entry.name(), Ascii.decimal(count));
     }
 }

@@ -78,7 +78,7 @@ public final class SortedSetRangeCommands {
     }
 
     private static void remove(Call call, SortedSetRange range) {
-        Entry entry = call.write(call.argument(1), SortedSetValue.class);
+        Entry entry = call.keys().write(call.argument(1), SortedSetValue.class);
         int removed = 0;
         if (entry != null) {
             SortedSetValue set = SortedSetCommands.valueOf(entry);
@@ -87,13 +87,14 @@ public final class SortedSetRangeCommands {
                 int first = range.first(set);
                 set.removeRange(first, removed);
                 if (range instanceof SortedSetRange.ByLex) {
-                    call.propagate(
-                            ZREMRANGEBYRANK,
-                            call.argument(1),
-                            Ascii.decimal(first),
-                            Ascii.decimal(first + removed - 1));
+                    call.effects()
+                            .propagate(
+                                    ZREMRANGEBYRANK,
+                                    call.argument(1),
+                                    Ascii.decimal(first),
+                                    Ascii.decimal(first + removed - 1));
                 }
-                call.changedOrEmptied(entry, EventClass.ZSET, call.spec().name());
+                call.keys().changedOrEmptied(entry, EventClass.ZSET, call.spec().name());
             }
         }
         call.reply().integer(removed);
@@ -186,8 +187,8 @@ public final class SortedSetRangeCommands {
                 ? storeByRank(call, source, result)
                 : null;
         store(call, call.argument(1), result, call.spec().name());
-        if (effect != null && call.isDirty()) {
-            call.propagate(effect);
+        if (effect != null && call.effects().isDirty()) {
+            call.effects().propagate(effect);
         }
     }
 
@@ -207,17 +208,17 @@ public final class SortedSetRangeCommands {
 
     /** Adds a member to a result, or rejects the command for lack of memory. Returns whether the member is new. */
     public static boolean addResult(Call call, SortedSetValue result, byte[] member, double score) {
-        call.requireRoomFor(member);
+        call.memory().requireRoomFor(member);
         return result.put(member, score, call.limits());
     }
 
     /** Sets a key to the result, or deletes the key if the result is empty. Replies with the size of the result. */
     public static void store(Call call, byte[] key, SortedSetValue result, String event) {
         if (result.size() == 0) {
-            call.delete(key);
+            call.keys().delete(key);
         } else {
-            call.set(key, result);
-            call.event(EventClass.ZSET, event, key);
+            call.keys().set(key, result);
+            call.events().publish(EventClass.ZSET, event, key);
         }
         call.reply().integer(result.size());
     }

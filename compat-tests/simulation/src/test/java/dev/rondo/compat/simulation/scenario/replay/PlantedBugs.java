@@ -12,6 +12,7 @@ import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RedisModule;
@@ -161,7 +162,7 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
     private static void add(Call call) {
         long number = call.longArgument(2);
         Entry entry = call.writeOrAdd(call.argument(1), Sum.class, Sum::new);
-        Call.valueOf(entry, Sum.class).total += number;
+        Entries.valueOf(entry, Sum.class).total += number;
         call.changed(entry, EventClass.MODULE, "bug.add");
         call.reply().ok();
     }
@@ -169,7 +170,7 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
     private static void addWronglyInReplay(Call call, Runnable endOfReplay) {
         add(call);
         if (call.isApplying()) {
-            Call.valueOf(call.write(call.argument(1)), Sum.class).total += 1000;
+            Entries.valueOf(call.write(call.argument(1)), Sum.class).total += 1000;
             endOfReplay.run();
         }
     }

@@ -105,7 +105,7 @@ final class MemoryGroup {
                     if (call.isApplying()) {
                         throw new CommandException("ERR a bug");
                     }
-                    call.propagate(call.arguments());
+                    call.effects().propagate(call.arguments());
                 });
     }
 
@@ -114,7 +114,7 @@ final class MemoryGroup {
         return CommandSpec.command("malformed", -3)
                 .flags(Flag.WRITE)
                 .keys(2, 2, 1, "RW", "update")
-                .runs(call -> call.propagate(Arrays.copyOfRange(call.arguments(), 1, call.count())));
+                .runs(call -> call.effects().propagate(Arrays.copyOfRange(call.arguments(), 1, call.count())));
     }
 
     void tick() {
@@ -289,7 +289,7 @@ final class MemoryGroup {
                 if (!new Quarantine(databases).blocks(database, spec, command)) {
                     spec.body().run(call);
                 }
-                call.collectEffects();
+                call.effects().collect();
                 call.commit();
             } finally {
                 locks.unlock();

@@ -40,22 +40,22 @@ class ShadowKeyspaceTest {
         commands.add(command("buggyread", 2)
                 .flags(Flag.READONLY)
                 .keys(1, 1, 1, "RO", "access")
-                .runs(call -> call.slotOf(call.argument(1)).remove(call.argument(1), 1)));
+                .runs(call -> call.keys().slotOf(call.argument(1)).remove(call.argument(1), 1)));
         return new CommandTable(commands);
     }
 
     private static void buggy(Call call) {
-        Entry entry = call.set(call.argument(1), Ascii.bytes("value"));
+        Entry entry = call.keys().set(call.argument(1), Ascii.bytes("value"));
         switch (call.isApplying() ? Ascii.string(call.argument(2)) : "") {
             case "error" -> throw new CommandException("ERR refused");
             case "fault" -> throw new IllegalStateException("a bug");
-            case "value" -> call.set(call.argument(1), Ascii.bytes("other"));
-            case "expiry" -> call.expireAt(entry, 5000);
-            case "deletion" -> call.delete(call.argument(1));
+            case "value" -> call.keys().set(call.argument(1), Ascii.bytes("other"));
+            case "expiry" -> call.keys().expireAt(entry, 5000);
+            case "deletion" -> call.keys().delete(call.argument(1));
             default -> {}
         }
         if (Ascii.string(call.argument(2)).equals("clock")) {
-            call.expireAt(entry, call.nowMs() + 1);
+            call.keys().expireAt(entry, call.nowMs() + 1);
         }
         call.reply().ok();
     }

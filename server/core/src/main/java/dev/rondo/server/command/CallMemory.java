@@ -1,0 +1,126 @@
+package dev.rondo.server.command;
+
+import dev.rondo.server.commit.Effects;
+import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.Footprint;
+import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.resp.MemoryBudget;
+
+/**
+ * Checks that there is memory for what a command stores, computes and replies. A command asks before it allocates or
+ * changes anything, so a refusal leaves all keys as they were. Confined to the thread of its {@link Call}.
+ */
+public final class CallMemory {
+    private final Call call;
+    private final MemoryUse memory;
+    private final MemoryReservation growth;
+    private final MemoryReservation working;
+
+    CallMemory(Call call, MemoryUse memory) {
+        this.call = call;
+        this.memory = memory;
+        this.growth = new MemoryReservation(memory::tryReserveGrowth, memory::releaseGrowth);
+        this.working = new MemoryReservation(memory::tryReserve, memory::release);
+    }
+
+    /**
+     * Rejects the command unless this node and its replicas have room for {@code bytes} more of data. A command that
+     * can store much more than its arguments must call this before it allocates or changes anything. Calls add up. A
+     * replay is never rejected, because the primary has already accepted the write.
+     */
+    public void requireRoom(long bytes) {
+        if (!call.mustObey()) {
+            growth.add(bytes);
+        }
+    }
+
+    /** Rejects the command if one value would exceed the node's limit. A cache would evict all its keys for it. */
+    public void requireFit(long valueBytes) {
+        if (valueBytes > MemoryBudget.UNRESERVED_BYTES && !call.mustObey() && valueBytes > memory.nominalLimitBytes()) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** As {@link #requireRoom}, for memory that the command needs only while it runs, and only on this node. */
+    public void requireWorkingRoom(long bytes) {
+        if (!call.mustObey()) {
+            working.add(bytes);
+        }
+    }
+
+    /** Requires room for one more member of a result. A command that writes is taken to store its result. */
+    public void requireRoomFor(byte[] member) {
+        if (call.spec().is(Flag.WRITE)) {
+            requireRoom(ObjectSize.MEMBER_BYTES + member.length);
+        } else {
+            requireWorkingRoom(ObjectSize.MEMBER_BYTES); // large members are shared with their source
+        }
+    }
+
+    /** For a command that keeps the values of any number of keys. {@link Entry#value} copies a packed one. */
+    public void requireRoomToKeep(Entry entry) {
+        if (entry.unpacked() == null) {
+            requireWorkingRoom(Footprint.of(entry));
+        }
+    }
+
+    /** Serializes a value, or rejects the command if there is no room for the payload and for its buffer. */
+    public byte[] dump(Entry entry) {
+        requireWorkingRoom(2 * Footprint.of(entry));
+        return DumpPayload.of(entry.value());
+    }
+
+    /** Rejects the command unless there is room to copy so many bytes of its arguments into a slot. */
+    public void requireRoomToCopy(long bytes) {
+        if (bytes <= MemoryBudget.UNRESERVED_BYTES || call.mustObey()) {
+            return;
+        }
+        if (2 * bytes > memory.clientLimitBytes()) { // the request itself may not be measured yet
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+        working.add(bytes);
+    }
+
+    /** Called before each command. A transaction or script passes the gates only once, but can write without end. */
+    public void requireRoomInGroup() {
+        if (!call.isInGroup() || !call.spec().is(Flag.WRITE)) {
+            return;
+        }
+        call.effects().requireRoom(0, 0);
+        long scriptEffectBytes = call.effects().scriptBytes();
+        // The effects of a script stay on the heap until it ends, and are then encoded.
+        boolean hasTooManyEffects =
+                scriptEffectBytes > MemoryBudget.UNRESERVED_BYTES && 2 * scriptEffectBytes > memory.clientLimitBytes();
+        if (hasTooManyEffects
+                || call.spec().is(Flag.DENYOOM) && !memory.mayGrowBy(Effects.sizeBytes(call.arguments()))) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Must be called after each command. What it has stored counts as data by then. */
+    public void release() {
+        growth.release();
+        working.release();
+    }
+
+    /**
+     * Rejects the command if its reply had no room. A command that removes what it replies calls this between the two
+     * steps. A transaction goes on, because its client may get no reply that shows the refusal.
+     */
+    public void requireWholeReply() {
+        if (call.reply().isCut() && (call.isInScript() || !call.isInGroup())) {
+            throw new CommandException(Errors.OUT_OF_MEMORY);
+        }
+    }
+
+    /** Called after a command. Replaces a reply that had no room with an error that tells whether anything changed. */
+    public void replaceCutReply(CommandSpec command, int start) {
+        if (call.reply().isCut()) {
+            boolean isUnchanged = command.is(Flag.READONLY)
+                    || command.is(Flag.WRITE) && !call.effects().isDirty();
+            call.reply().replaceIfCut(start, isUnchanged ? Errors.OUT_OF_MEMORY : Errors.REPLY_TOO_LARGE);
+        }
+    }
+}

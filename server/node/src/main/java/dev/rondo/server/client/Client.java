@@ -2,6 +2,8 @@ package dev.rondo.server.client;
 
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.User;
+import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Caller;
 import dev.rondo.server.command.CommandSpec;

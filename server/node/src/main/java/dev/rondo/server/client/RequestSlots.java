@@ -1,5 +1,6 @@
 package dev.rondo.server.client;
 
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.keyspace.KeySlot;

@@ -1,9 +1,9 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
+import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;

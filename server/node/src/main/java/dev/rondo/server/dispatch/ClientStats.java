@@ -1,7 +1,7 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.keyspace.Key;
 import java.util.HashSet;
 import java.util.Set;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandSpec.TransactionRole;

@@ -1,15 +1,15 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.ClientCache;
 import dev.rondo.server.client.ClientDispatcher;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.LinkHeaders;
 import dev.rondo.server.client.RequestSlots;
-import dev.rondo.server.client.Transaction;
 import dev.rondo.server.client.UnconfirmedReads;
+import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;

@@ -2,8 +2,8 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.DeferredCommand;

@@ -2,7 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;

@@ -1,10 +1,10 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.RequestSlots;
-import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;

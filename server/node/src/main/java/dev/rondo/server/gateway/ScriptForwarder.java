@@ -1,7 +1,7 @@
 package dev.rondo.server.gateway;
 
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.Transaction.Queued;
+import dev.rondo.server.client.session.Transaction.Queued;
 import dev.rondo.server.command.CommandSpec.ScriptArgument;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;

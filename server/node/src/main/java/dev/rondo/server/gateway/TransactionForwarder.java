@@ -2,7 +2,7 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;

@@ -3,8 +3,8 @@ package dev.rondo.server.cluster.commands;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.membership.Member;
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.ReplicaLag;
 import dev.rondo.server.command.Arguments;

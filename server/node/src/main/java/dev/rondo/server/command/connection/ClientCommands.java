@@ -2,10 +2,10 @@ package dev.rondo.server.command.connection;
 
 import static dev.rondo.server.command.CommandSpec.command;
 
-import dev.rondo.server.client.Blocked;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.ClientLine;
 import dev.rondo.server.client.Clients;
+import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;

@@ -3,7 +3,7 @@ package dev.rondo.server.command.connection;
 import static dev.rondo.server.command.CommandSpec.command;
 
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;

@@ -7,7 +7,7 @@ import dev.rondo.server.PlainNode;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.client.Transaction;
+import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;

@@ -1,4 +1,4 @@
-package dev.rondo.server.client;
+package dev.rondo.server.client.session;
 
 /** The wait of a blocked client for the reply to its command. Thread-safe. */
 public interface Blocked {

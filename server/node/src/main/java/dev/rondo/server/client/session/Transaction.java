@@ -1,4 +1,4 @@
-package dev.rondo.server.client;
+package dev.rondo.server.client.session;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandException;
@@ -127,7 +127,7 @@ public final class Transaction implements KeyWatcher {
     }
 
     /** The database of the last queued SELECT; negative if there is none. */
-    int selectedDatabase() {
+    public int selectedDatabase() {
         return selectedDatabase;
     }
 
@@ -137,7 +137,7 @@ public final class Transaction implements KeyWatcher {
     }
 
     /** The bytes of the queued commands and the watched keys. */
-    long bytes() {
+    public long bytes() {
         return queuedBytes + watchedBytes;
     }
 
@@ -149,7 +149,7 @@ public final class Transaction implements KeyWatcher {
     }
 
     /** Whether a watched key was reported as changed. */
-    boolean isMarkedTouched() {
+    public boolean isMarkedTouched() {
         return touched;
     }
 
@@ -229,7 +229,7 @@ public final class Transaction implements KeyWatcher {
         touched = false;
     }
 
-    int watchCount() {
+    public int watchCount() {
         return watched.size() + versions.size();
     }
 

@@ -133,6 +133,14 @@ class ArchitectureTest {
             .resideInAnyPackage("dev.rondo.membership.group..", "dev.rondo.membership.security..");
 
     @ArchTest
+    static final ArchRule aSessionKnowsNoConnection = noClasses()
+            .that()
+            .resideInAPackage(SERVER + "client.session..")
+            .should()
+            .dependOnClassesThat()
+            .resideInAnyPackage(SERVER + "net..", SERVER + "client");
+
+    @ArchTest
     static final ArchRule onlyScriptingKnowsLua = noClasses()
             .that()
             .resideOutsideOfPackages("dev.rondo.lua..", SERVER + "scripting..")

@@ -106,7 +106,7 @@ public final class CallKeys {
 
     private void used(Entry entry) {
         Caller caller = call.callerOrNull();
-        if (caller == null || !caller.isNoTouch()) {
+        if (caller == null || !caller.options().isNoTouch()) {
             touch(entry);
         }
     }

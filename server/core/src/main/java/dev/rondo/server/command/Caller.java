@@ -9,23 +9,28 @@ import org.jspecify.annotations.Nullable;
  * Confined to the thread that runs the client's command.
  */
 public interface Caller {
-    /** The selected database. */
-    int database();
+    /** The settings of a client that commands on data respect. */
+    interface Options {
+        /** The selected database. */
+        int database();
 
-    /** Selects the database of the next requests. */
-    void database(int number);
+        /** Selects the database of the next requests. */
+        void database(int number);
+
+        /** Whether the client has sent CLIENT NO-TOUCH ON. */
+        boolean isNoTouch();
+
+        /** Whether the client sees expired keys in import mode (CLIENT IMPORT-SOURCE). */
+        boolean isImportSource();
+
+        /** Whether the client has sent READONLY, which allows it to read from replicas. */
+        boolean isReadOnly();
+    }
+
+    Options options();
 
     /** Whether the client is between MULTI and the end of EXEC. */
     boolean isInTransaction();
-
-    /** Whether the client has sent CLIENT NO-TOUCH ON. */
-    boolean isNoTouch();
-
-    /** Whether the client sees expired keys in import mode (CLIENT IMPORT-SOURCE). */
-    boolean isImportSource();
-
-    /** Whether the client has sent READONLY, which allows it to read from replicas. */
-    boolean isReadOnly();
 
     /** Whether the client uses the port at which this node serves only its replicas. */
     boolean isAtReplicaPort();

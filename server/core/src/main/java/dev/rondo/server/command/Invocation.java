@@ -71,7 +71,7 @@ public abstract sealed class Invocation permits Call {
         nowMs = newNowMs;
         expiryTimeMs = isReplay ? newNowMs : databases.expiryTimeMs(newNowMs);
         isTimeAgreed = expiryTimeMs == newNowMs;
-        if (newCaller != null && newCaller.isImportSource() && databases.isImporting()) {
+        if (newCaller != null && newCaller.options().isImportSource() && databases.isImporting()) {
             expiryTimeMs = 0;
         }
         micros = 0;
@@ -105,7 +105,7 @@ public abstract sealed class Invocation permits Call {
     /** Sets the keyspace for the next command. If all databases share it, the command runs in that of the client. */
     public void keyspace(Keyspace newKeyspace) {
         keyspace = newKeyspace;
-        prefix = caller != null && databases.isSharded() ? caller.database() : 0;
+        prefix = caller != null && databases.isSharded() ? caller.options().database() : 0;
     }
 
     /** Sets the database for the next command, but not for the client. */
@@ -140,7 +140,7 @@ public abstract sealed class Invocation permits Call {
     public void select(int number) {
         use(number);
         if (!isInScript()) {
-            caller().database(number);
+            caller().options().database(number);
         }
     }
 

@@ -24,6 +24,7 @@ public record SlotUse(boolean writes, boolean grows, OnReplicas onReplicas) {
 
     /** Whether this client may use a replica that is in sync. */
     public boolean mayUseReplica(Caller caller) {
-        return onReplicas == OnReplicas.ALWAYS || onReplicas == OnReplicas.IF_READONLY && caller.isReadOnly();
+        return onReplicas == OnReplicas.ALWAYS
+                || onReplicas == OnReplicas.IF_READONLY && caller.options().isReadOnly();
     }
 }

@@ -15,18 +15,22 @@ public final class ClientLine {
      * clients. As in Redis, {@code events} contains "r" even for a blocked client.
      */
     public static String of(Client client, long nowMs) {
-        return of(client, client.connection().remoteAddress(), shown(client.name()), nowMs);
+        return of(
+                client,
+                client.connection().remoteAddress(),
+                shown(client.names().name()),
+                nowMs);
     }
 
     /** The line for a log of requests. On a gateway's link, it has the address and name of its client. */
     public static String ofOrigin(Client client, long nowMs) {
-        return of(client, client.originAddress(), client.originName(), nowMs);
+        return of(client, client.origin().address(), client.origin().name(), nowMs);
     }
 
     private static String of(Client client, String address, String name, long nowMs) {
         Connection connection = client.connection();
         Transaction transaction = client.transaction();
-        CommandSpec last = client.lastCommand();
+        CommandSpec last = client.request().lastCommand();
         Connection.Traffic traffic = connection.traffic();
         long outputBytes = connection.pendingOutputBytes();
         long inputBytes = connection.pendingInputBytes();
@@ -36,13 +40,13 @@ public final class ClientLine {
                 + " fd=" + connection.fileDescriptor()
                 + " name=" + name
                 + " age=" + seconds(nowMs - client.connectedAtMs())
-                + " idle=" + seconds(nowMs - client.lastRequestMs())
+                + " idle=" + seconds(nowMs - client.request().lastRequestMs())
                 + " flags=" + flags(client)
-                + " db=" + client.database()
-                + " sub=" + client.channels()
-                + " psub=" + client.patterns()
-                + " ssub=" + client.shardChannels()
-                + " multi=" + client.queuedCommands()
+                + " db=" + client.options().database()
+                + " sub=" + client.subscriptions().channels()
+                + " psub=" + client.subscriptions().patterns()
+                + " ssub=" + client.subscriptions().shardChannels()
+                + " multi=" + (transaction.isOpen() ? transaction.queue().size() : -1)
                 + " watch=" + transaction.watchCount()
                 + " qbuf=" + inputBytes
                 + " qbuf-free=0 argv-mem=0 multi-mem=" + transaction.bytes()
@@ -52,11 +56,11 @@ public final class ClientLine {
                 + " tot-mem=" + client.memoryBytes()
                 + " events=" + (connection.isServed() ? "r" : "") + (outputBytes > 0 ? "w" : "")
                 + " cmd=" + (last == null ? "NULL" : last.fullName())
-                + " user=" + client.account().name()
-                + " redir=" + redirect(client)
-                + " resp=" + client.protocol()
-                + " lib-name=" + shown(client.libraryName())
-                + " lib-ver=" + shown(client.libraryVersion())
+                + " user=" + client.login().account().name()
+                + " redir=" + client.tracking().redirection()
+                + " resp=" + client.options().protocol()
+                + " lib-name=" + shown(client.names().libraryName())
+                + " lib-ver=" + shown(client.names().libraryVersion())
                 + " io-thread=" + connection.loopIndex()
                 + " tot-net-in=" + traffic.receivedBytes()
                 + " tot-net-out=" + traffic.sentBytes()
@@ -75,27 +79,21 @@ public final class ClientLine {
         return Math.max(0, ms / 1000);
     }
 
-    private static long redirect(Client client) {
-        ClientCache cache = client.cache();
-        return cache == null ? -1 : cache.redirection();
-    }
-
     /** The letters of the field "flags". */
     public static String flags(Client client) {
         StringBuilder flags = new StringBuilder();
-        flag(flags, client.isMonitor(), 'O');
+        flag(flags, client.subscriptions().isMonitor(), 'O');
         flag(flags, client.isReplica(), 'S');
-        flag(flags, client.isSubscribed(), 'P');
+        flag(flags, client.subscriptions().isSubscribed(), 'P');
         flag(flags, client.isInTransaction(), 'x');
-        flag(flags, client.isBlocked(), 'b');
-        ClientCache cache = client.cache();
-        flags.append(cache == null ? "" : cache.flags());
+        flag(flags, client.blocking().isBlocked(), 'b');
+        flags.append(client.tracking().flags());
         flag(flags, client.transaction().isMarkedTouched(), 'd');
         flag(flags, client.connection().usesUnixSocket(), 'U');
-        flag(flags, client.isReadOnly(), 'r');
-        flag(flags, client.isNoEvict(), 'e');
-        flag(flags, client.isNoTouch(), 'T');
-        flag(flags, client.isImportSource(), 'I');
+        flag(flags, client.options().isReadOnly(), 'r');
+        flag(flags, client.options().isNoEvict(), 'e');
+        flag(flags, client.options().isNoTouch(), 'T');
+        flag(flags, client.options().isImportSource(), 'I');
         return flags.isEmpty() ? "N" : flags.toString();
     }
 

@@ -83,7 +83,9 @@ public final class Clients {
     public void disconnect(Collection<Account> accounts, @Nullable Client caller) {
         Set<Account> gone = Copies.setOf(accounts);
         for (Client client : byId.values()) {
-            if (client != caller && !client.isShared() && gone.contains(client.account())) {
+            if (client != caller
+                    && !client.gateway().isSharedLink()
+                    && gone.contains(client.login().account())) {
                 kill(client);
             }
         }
@@ -94,7 +96,9 @@ public final class Clients {
      * event loop.
      */
     public static void closeIfDeleted(Client client) {
-        if (client.account().isDeleted() && !client.isShared() && !client.awaitsConfirmation()) {
+        if (client.login().account().isDeleted()
+                && !client.gateway().isSharedLink()
+                && !client.request().awaitsConfirmation()) {
             client.connection().closeAfterReply();
         }
     }
@@ -105,9 +109,11 @@ public final class Clients {
             return;
         }
         for (Client client : byId.values()) {
-            if (client.account() == revocation.account() && client.isSubscribed()) {
-                client.execute(() -> {
-                    if (!client.listensOnlyTo((kind, name) -> revocation.allows(name, kind == Kind.PATTERN))) {
+            if (client.login().account() == revocation.account()
+                    && client.subscriptions().isSubscribed()) {
+                client.connection().execute(() -> {
+                    if (!client.subscriptions()
+                            .listensOnlyTo((kind, name) -> revocation.allows(name, kind == Kind.PATTERN))) {
                         client.connection().close();
                     }
                 });
@@ -127,7 +133,7 @@ public final class Clients {
 
     /** RESP2 has no form for these messages. */
     private boolean isHearingMoves(Client client) {
-        return client.protocol() == 3 && moveHearers.contains(client);
+        return client.options().isResp3() && moveHearers.contains(client);
     }
 
     /** Whether any client wants messages about moving slots. */
@@ -144,7 +150,7 @@ public final class Clients {
     public void announceMove(byte[] plain, byte[] withTls) {
         for (Client client : moveHearers) {
             if (isHearingMoves(client)) {
-                client.push(client.connection().usesTls() ? withTls : plain, () -> isHearingMoves(client));
+                client.connection().push(client.connection().usesTls() ? withTls : plain, () -> isHearingMoves(client));
             }
         }
     }

@@ -60,12 +60,14 @@ public final class LinkHeaders {
     /** The encoded header that names a client of the gateway. */
     public static byte[] from(Client client, long turn) {
         byte[] flags = {
-            client.isFromThisHost() ? LOCAL : UNSET,
-            client.isNoTouch() ? NO_TOUCH : UNSET,
-            client.isImportSource() ? IMPORT_SOURCE : UNSET
+            client.origin().isThisHost() ? LOCAL : UNSET,
+            client.options().isNoTouch() ? NO_TOUCH : UNSET,
+            client.options().isImportSource() ? IMPORT_SOURCE : UNSET
         };
-        String name = client.name().substring(0, Math.min(client.name().length(), MAX_NAME_BYTES));
-        return encode(FROM, Ascii.decimal(turn), Ascii.bytes(client.originAddress()), Ascii.bytes(name), flags);
+        String name = client.names()
+                .name()
+                .substring(0, Math.min(client.names().name().length(), MAX_NAME_BYTES));
+        return encode(FROM, Ascii.decimal(turn), Ascii.bytes(client.origin().address()), Ascii.bytes(name), flags);
     }
 
     /** The encoded header that limits a command on all keys to these slots. */
@@ -99,25 +101,25 @@ public final class LinkHeaders {
     /** Applies a header to the link that has sent it. No slot may be locked. */
     public static void apply(Client link, byte[][] header) {
         if (Arrays.equals(header[0], DATABASE)) {
-            link.database((int) Ascii.toLong(header[1]));
+            link.options().database((int) Ascii.toLong(header[1]));
             return;
         }
-        LinkHeaders headers = link.headers();
+        LinkHeaders headers = link.gateway().headers();
         if (!isFrom(header)) {
             Objects.requireNonNull(headers).scope = new SlotScope(BitSet.valueOf(header[1]));
             return;
         }
         if (headers == null) {
             headers = new LinkHeaders(header);
-            link.headers(headers);
+            link.gateway().headers(headers);
         }
         headers.from = header;
         headers.scope = null;
         headers.isTurnOver = !headers.endedTurns.isEmpty() && headers.endedTurns.contains(headers.turn());
-        link.database(0);
-        link.noTouch(headers.has(NO_TOUCH));
-        link.importSource(headers.has(IMPORT_SOURCE));
-        if (link.isWatching() || link.isInTransaction()) {
+        link.options().database(0);
+        link.options().noTouch(headers.has(NO_TOUCH));
+        link.options().importSource(headers.has(IMPORT_SOURCE));
+        if (link.transaction().isWatching() || link.isInTransaction()) {
             link.transaction().close();
         }
     }

@@ -59,7 +59,8 @@ public final class SlotFence {
      * @param error without the leading '-'
      */
     public void raise(int slot, String error) {
-        boolean wouldStay = client.isShared() && (slot == ALL_SLOTS || error.equals(Errors.BEHIND_ANOTHER));
+        boolean wouldStay =
+                client.gateway().isSharedLink() && (slot == ALL_SLOTS || error.equals(Errors.BEHIND_ANOTHER));
         if (error(slot) != null || wouldStay) { // a gateway lifts nothing after these
             return;
         }
@@ -67,8 +68,8 @@ public final class SlotFence {
             errors = new ConcurrentHashMap<>();
         }
         boolean isAboutAnotherSlot = Errors.isMoved(error) && !Errors.isMoved(error, slot);
-        errors.put(slot, client.isShared() || isAboutAnotherSlot ? Errors.BEHIND_ANOTHER : error);
-        if (!client.isShared()) {
+        errors.put(slot, client.gateway().isSharedLink() || isAboutAnotherSlot ? Errors.BEHIND_ANOTHER : error);
+        if (!client.gateway().isSharedLink()) {
             client.connection().atEndOfPipeline(liftAll);
         }
     }

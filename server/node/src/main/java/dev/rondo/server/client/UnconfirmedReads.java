@@ -81,7 +81,7 @@ public final class UnconfirmedReads {
             if (ofSlot(readsBeforeWrite).anyMatch(reads -> reads > number)) {
                 return true;
             }
-            RequestSlots suspended = client.suspendedRequest();
+            RequestSlots suspended = client.request().suspended();
             return suspended != null
                     && !suspended.spec().is(Flag.READONLY)
                     && suspended.find().stream()

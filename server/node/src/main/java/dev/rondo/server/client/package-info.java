@@ -1,4 +1,4 @@
-/** What a node knows of each connected client: its user, transaction, subscriptions and memory. */
+/** The connected clients of a node: their connections, their present requests and their memory. */
 @NullMarked
 package dev.rondo.server.client;
 

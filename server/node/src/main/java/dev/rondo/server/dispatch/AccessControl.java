@@ -60,8 +60,8 @@ public final class AccessControl implements Invocation.KeyReadRule {
 
     /** Resets a client to the state before login. */
     public void logOut(Client client) {
-        client.account(users.defaultAccount());
-        client.authenticated(!users.isLoginNeeded());
+        client.login().account(users.defaultAccount());
+        client.login().authenticated(!users.isLoginNeeded());
     }
 
     /**
@@ -88,12 +88,12 @@ public final class AccessControl implements Invocation.KeyReadRule {
     }
 
     private boolean enter(Client client, Account account) {
-        client.account(account);
+        client.login().account(account);
         if (account.isDeleted()) { // just deleted: ACL DELUSER has not seen this client, so it won't disconnect it
             logOut(client);
             return false;
         }
-        client.authenticated(true);
+        client.login().authenticated(true);
         return true;
     }
 
@@ -123,7 +123,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
 
     /** Whether a client may send a request now. Logs nothing. */
     public boolean mayRun(Client client, CommandSpec spec, byte[][] arguments) {
-        return mayRun(client.user(), client.databaseOfNextCommand(), spec, arguments);
+        return mayRun(client.login().user(), client.databaseOfNextCommand(), spec, arguments);
     }
 
     /** Whether a user may run a request in a database. Logs nothing. */
@@ -139,7 +139,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
     /** Whether a user may run a request that reads keys which its arguments don't name (SORT with BY or GET). */
     @Override
     public boolean mayReadAnyKeyWith(Caller caller, int database, CommandSpec spec, byte[][] arguments) {
-        User user = Client.of(caller).user();
+        User user = Client.of(caller).login().user();
         return user.isUnrestricted() || user.mayReadAnyKeyWith(database, catalog.of(spec.id()), arguments);
     }
 
@@ -149,10 +149,10 @@ public final class AccessControl implements Invocation.KeyReadRule {
 
     /** Returns the error if the client may not run its request, and logs the denial; null if the client may. */
     public @Nullable String refusal(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
-        if (client.isShared() && client.account().isDeleted()) {
+        if (client.gateway().isSharedLink() && client.login().account().isDeleted()) {
             findAgain(client);
         }
-        User user = client.user();
+        User user = client.login().user();
         boolean forbiddenAnyway = client.isInTransaction() && spec.is(Flag.NO_MULTI);
         Denial denial = forbiddenAnyway || isOfGateway(client, spec)
                 ? null
@@ -160,7 +160,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
         if (denial == null) {
             return null;
         }
-        client.requested(spec, nowMs);
+        client.request().received(spec, nowMs);
         note(client, user, denial, context(client), spec, arguments, nowMs);
         return "NOPERM " + denial.sentence(user, facts(spec));
     }
@@ -170,21 +170,22 @@ public final class AccessControl implements Invocation.KeyReadRule {
      * transaction would run one by one. The gateway has checked the MULTI or UNWATCH of its client.
      */
     private static boolean isOfGateway(Client client, CommandSpec spec) {
-        return client.headers() != null && (spec.is(TransactionRole.MULTI) || spec.is(TransactionRole.UNWATCH));
+        return client.gateway().headers() != null
+                && (spec.is(TransactionRole.MULTI) || spec.is(TransactionRole.UNWATCH));
     }
 
     /** The shared connection of a gateway outlives a deleted user, and that user may have been created again. */
     private void findAgain(Client client) {
-        Account successor = users().find(client.account().name());
+        Account successor = users().find(client.login().account().name());
         if (successor != null) {
-            client.account(successor);
+            client.login().account(successor);
         }
     }
 
     /** As {@link #refusal}, for a command that was queued in MULTI. Called when EXEC runs it. */
     @Nullable String refusalAtExec(Client client, CommandSpec spec, byte[][] arguments, long nowMs) {
-        User user = client.user();
-        Denial denial = denial(user, client.database(), spec, arguments);
+        User user = client.login().user();
+        Denial denial = denial(user, client.options().database(), spec, arguments);
         if (denial == null) {
             return null;
         }
@@ -196,7 +197,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
 
     /** As {@link #refusal}, for a command that a script calls. The error has no code at its start. */
     @Nullable String refusalInScript(Client client, int database, CommandSpec spec, byte[][] arguments, long nowMs) {
-        User user = client.user();
+        User user = client.login().user();
         Denial denial = denial(user, database, spec, arguments);
         if (denial == null) {
             return null;

@@ -3,7 +3,7 @@ package dev.rondo.server.dispatch;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.LinkHeaders;
-import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.client.session.ExternalWait;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
@@ -188,16 +188,16 @@ final class Admission {
     }
 
     private boolean isPaused(Client client, CommandSpec spec, byte[][] arguments) {
-        client.blocked(Blocked.BY_PAUSE);
+        client.blocking().begin(ExternalWait.PAUSE);
         Runnable again = () -> {
-            client.blocked(null);
+            client.blocking().end();
             client.connection().retry(arguments);
         };
         boolean held = node.pauseGate().hold(mayWrite(client, spec, arguments), again);
         if (held) {
             client.connection().suspend(() -> node.pauseGate().forget(again));
         } else {
-            client.blocked(null);
+            client.blocking().end();
         }
         return held;
     }
@@ -310,7 +310,8 @@ final class Admission {
      * does not serve the slot, the request is redirected anyway, or only reads a replica.
      */
     private static boolean isFenced(Client client, Slot slot, ReplyWriter reply) {
-        boolean applies = slot.isServed() && !client.isAtReplicaPort() || client.isShared();
+        boolean applies =
+                slot.isServed() && !client.isAtReplicaPort() || client.gateway().isSharedLink();
         String error = applies ? client.fence().error(slot.index()) : null;
         if (error != null) {
             reply.error(error);
@@ -320,7 +321,7 @@ final class Admission {
 
     /** As {@link #isFenced}, for a request that can use all slots of this node. */
     boolean isAnyFenced(Client client, ReplyWriter reply) {
-        return !client.isShared()
+        return !client.gateway().isSharedLink()
                 && node.databases().get(0).slots().stream().anyMatch(slot -> isFenced(client, slot, reply));
     }
 
@@ -332,14 +333,14 @@ final class Admission {
         if (client.fence().isUp() && isFenced(client, slot, reply)) {
             return Verdict.ANSWERED;
         }
-        LinkHeaders headers = client.headers();
+        LinkHeaders headers = client.gateway().headers();
         if (headers != null && headers.isTurnOver()) {
             return sendBack(reply);
         }
         SlotReservation slotReservation = slot.slotReservation();
         if (slotReservation == null) {
             return Verdict.RUNS;
-        } else if (client.isShared()) {
+        } else if (client.gateway().isSharedLink()) {
             return sendBack(reply);
         } else if (slotReservation.isOverdue()) {
             return reject(client, spec, reply, slotReservation.busyError());
@@ -373,7 +374,7 @@ final class Admission {
         if (noRoom == null) {
             return Verdict.RUNS;
         }
-        return client.isShared() && RetryableErrors.isRefusal(noRoom)
+        return client.gateway().isSharedLink() && RetryableErrors.isRefusal(noRoom)
                 ? sendBack(reply)
                 : reject(client, spec, reply, noRoom);
     }
@@ -413,7 +414,7 @@ final class Admission {
     private Verdict redirect(Client client, Slot slot, byte[][] arguments, ReplyWriter reply) {
         boolean isSoonServed = slot.role() == Slot.Role.PARKED || ownership.isDue(slot);
         if (isSoonServed && !client.isAtReplicaPort()) {
-            if (client.isShared()) {
+            if (client.gateway().isSharedLink()) {
                 return sendBack(reply);
             }
             slot.park(suspend(client, arguments, slot::unpark));
@@ -475,7 +476,7 @@ final class Admission {
     @Nullable String refusalWhenQueued(Client client, CommandSpec spec, byte[][] arguments) {
         if (!ownership.isCluster()
                 || !spec.hasKeys()
-                || client.proxySession() != null) { // the gateway finds the node at EXEC
+                || client.gateway().isClient()) { // the gateway finds the node at EXEC
             return null;
         }
         byte[][] keys = spec.keys(arguments);

@@ -71,15 +71,15 @@ final class AllowanceGate {
         long evictableBytes = memory.servedBytes() / MAX_EVICTED_DIVISOR;
         boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * missingBytes <= evictableBytes;
         long nowNs = runtime.nanoTime();
-        if (client.lacksAllowanceSinceNs() == 0) {
+        if (client.request().lacksAllowanceSinceNs() == 0) {
             if (!mayEvict && (!fitsShare || memory.isFull())) {
                 return false;
             }
-            client.lacksAllowanceSinceNs(nowNs | 1);
+            client.request().lacksAllowanceSinceNs(nowNs | 1);
             if (!fitsShare) {
                 evictor.evictBytes(Math.min(EVICTED_PER_BYTE * bytes, evictableBytes));
             }
-        } else if (nowNs - client.lacksAllowanceSinceNs() > maxWaitNs(bytes) || memory.isFull()) {
+        } else if (nowNs - client.request().lacksAllowanceSinceNs() > maxWaitNs(bytes) || memory.isFull()) {
             return false;
         }
         return true;

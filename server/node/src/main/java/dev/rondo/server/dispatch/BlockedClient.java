@@ -144,7 +144,7 @@ final class BlockedClient implements KeyWaiter, Blocked {
         over.set(true);
         cancel(alarm);
         cancel(reminder);
-        client.blocked(null);
+        client.blocking().end();
         forEachQueue((slot, key) -> slot.listeners().leave(key, this));
     }
 

@@ -55,7 +55,7 @@ public final class ClientEvictor {
 
         /** Clients that have not logged in go first, so that strangers can't displace users. */
         boolean isUnauthenticated() {
-            return !client.isAuthenticated();
+            return !client.login().isAuthenticated();
         }
     }
 
@@ -94,7 +94,7 @@ public final class ClientEvictor {
         long leftBytes = freeBytes() / UNAUTHENTICATED_DIVISOR;
         for (Client client : node.clients().memory().active()) {
             Connection connection = client.connection();
-            if (!client.isAuthenticated() && connection.isServed()) {
+            if (!client.login().isAuthenticated() && connection.isServed()) {
                 long bytes = connection.pendingInputBytes() + connection.pendingOutputBytes();
                 leftBytes -= bytes;
                 if (leftBytes < 0 && bytes > LOGIN_BYTES) {
@@ -169,7 +169,7 @@ public final class ClientEvictor {
                 .reversed());
         for (Load load : loads) {
             boolean leaves = !load.client.connection().isServed(); // closed by an earlier call
-            if (excess > 0 && (leaves || !sparesSome || !load.client.isNoEvict())) {
+            if (excess > 0 && (leaves || !sparesSome || !load.client.options().isNoEvict())) {
                 excess -= load.bytes;
                 if (!leaves) {
                     evict(load.client, load.bytes);

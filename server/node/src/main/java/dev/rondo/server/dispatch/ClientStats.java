@@ -36,9 +36,9 @@ public record ClientStats(
         Set<Awaited> keysOnDeletion = new HashSet<>();
         for (Client client : node.clients().all()) {
             connected++;
-            subscribed += client.isSubscribed() ? 1 : 0;
-            watching += client.isWatching() ? 1 : 0;
-            Blocked wait = client.blocked();
+            subscribed += client.subscriptions().isSubscribed() ? 1 : 0;
+            watching += client.transaction().isWatching() ? 1 : 0;
+            Blocked wait = client.blocking().current();
             if (wait != null && !wait.isOver()) {
                 blocked++;
                 withTimeout += wait.hasTimeout() ? 1 : 0;

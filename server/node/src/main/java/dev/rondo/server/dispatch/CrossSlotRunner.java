@@ -92,7 +92,8 @@ final class CrossSlotRunner {
         if (!admission.isServed(client, SlotUse.ofGroup(true, false), first)) {
             reply.error(node.ownership().refusal(first, client));
         } else if (admission.admitGrowth(client, spec, spec.is(Flag.DENYOOM), reply) == Verdict.RUNS) {
-            List<byte[]> stored = spec.storedKeys(client.database(), arguments, node.databases()::isSelectable);
+            List<byte[]> stored =
+                    spec.storedKeys(client.options().database(), arguments, node.databases()::isSelectable);
             begin(transactions, new Request(client, spec, arguments, spec.runsOn(), stored), reply);
         }
         return true;
@@ -135,7 +136,7 @@ final class CrossSlotRunner {
         if (transactions == null || transaction.isBroken() || !isSuitable(transaction)) {
             return false;
         }
-        List<byte[]> keys = transaction.storedKeys(client.database(), node.databases());
+        List<byte[]> keys = transaction.storedKeys(client.options().database(), node.databases());
         boolean isUsual = isForWatches
                 ? forAnyKeys == null && !isForOneSlot(client, keys, true) // it gets CROSSSLOT or MOVED
                 : transaction.watchedVersions().isEmpty() && isForOneSlot(client, keys, transactions.mayBegin());
@@ -172,7 +173,7 @@ final class CrossSlotRunner {
             execution.reject(client, request.spec, reply, refusal);
             return;
         }
-        client.requested(request.spec, execution.nowMs());
+        client.request().received(request.spec, execution.nowMs());
         client.connection().suspend();
         client.connection().keepPushes(); // messages that the request publishes follow its reply
         transactions.begin(request);
@@ -201,7 +202,7 @@ final class CrossSlotRunner {
             this.spec = spec;
             this.arguments = arguments;
             this.runsOn = runsOn;
-            this.database = client.database();
+            this.database = client.options().database();
             this.keys = keys.stream().map(Key::new).collect(Collectors.toCollection(LinkedHashSet::new));
             this.isWatching = spec.is(TransactionRole.WATCH)
                     || isExec() && !client.transaction().watchedVersions().isEmpty();
@@ -241,7 +242,7 @@ final class CrossSlotRunner {
                 pieces = reply == null ? List.of() : reply;
                 done.accept(reply != null);
             };
-            submit(() -> client.execute(() -> {
+            submit(() -> client.connection().execute(() -> {
                 if (client.isGone()) {
                     ended.accept(null);
                     return;
@@ -268,7 +269,7 @@ final class CrossSlotRunner {
         void refuse(String error, ReplyWriter reply) {
             if (isExec()) {
                 client.transaction().close();
-                client.database(database); // a SELECT may have run on the copies
+                client.options().database(database); // a SELECT may have run on the copies
             }
             reply.error(error);
         }
@@ -295,7 +296,7 @@ final class CrossSlotRunner {
     private void run(Request request, Keyspace copies, boolean isFull, Consumer<@Nullable List<byte[]>> ended) {
         execution.beginBatch(node.clock().nowMs());
         ReplyWriter reply = ReplyWriter.referring(1024);
-        reply.resp3(request.client.protocol() == 3);
+        reply.resp3(request.client.options().isResp3());
         call.begin(request.client, copies, reply, execution.nowMs());
         boolean isTouched = request.isExec() && isTouched(request, copies);
         ScriptRequest script = request.isForLane() && !isTouched
@@ -307,7 +308,7 @@ final class CrossSlotRunner {
             execution.reject(request.client, request.spec, reply, refusal);
             execution.countError(reply);
         } else if (script != null) {
-            request.client.entersLane(script);
+            request.client.request().entersScriptThread(script);
             node.scripts().submit(script);
             return;
         }

@@ -2,13 +2,13 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.ClientCache;
 import dev.rondo.server.client.ClientDispatcher;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.LinkHeaders;
 import dev.rondo.server.client.RequestSlots;
 import dev.rondo.server.client.UnconfirmedReads;
 import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.client.session.ExternalWait;
 import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -126,7 +126,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
 
     /** Writes the reply of a request that a detour has suspended. */
     public void answerDetoured(Client client, ReplyWriter reply, Consumer<ReplyWriter> answer) {
-        KeyspacePass pass = client.keyspacePass();
+        KeyspacePass pass = client.request().keyspacePass();
         answerLate(client, reply, pass == null ? null : pass.takeCommits(), answer);
     }
 
@@ -138,7 +138,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     /** Ends BLPOP and its like with an error, because the server has become a replica. Any thread may call it. */
     public static void unblockWriters(Node node) {
         for (Client client : node.clients().all()) {
-            if (client.blocked() instanceof BlockedClient blocked) {
+            if (client.blocking().current() instanceof BlockedClient blocked) {
                 blocked.home().refuseWrite(blocked);
             }
         }
@@ -189,7 +189,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     @Override
     public void upcoming(Connection connection, List<byte[][]> requests) {
         if (requests.size() >= Prefetcher.MIN_KEYS) {
-            prefetcher.fetch(databases.get(((Client) connection.session()).database()), requests);
+            prefetcher.fetch(databases.get(Client.of(connection).options().database()), requests);
         }
     }
 
@@ -214,8 +214,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
      */
     @Override
     public boolean abandon(Connection connection) {
-        Blocked wait = ((Client) connection.session()).blocked();
-        if (wait == Blocked.BY_PAUSE) {
+        Blocked wait = Client.of(connection).blocking().current();
+        if (wait == ExternalWait.PAUSE) {
             return !node.pauseGate().isAsleep();
         }
         return wait instanceof BlockedClient blocked ? blocked.claim() : wait != null;
@@ -232,28 +232,29 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
 
     @Override
     public void closed(Connection connection) {
-        Client client = (Client) connection.session();
+        Client client = Client.of(connection);
         client.gone();
         node.clients().closed(client);
-        if (!client.isOnLane()) { // otherwise the script could subscribe the client after this
+        if (!client.request().isOnScriptThread()) { // otherwise the script could subscribe the client after this
             client.release();
         }
     }
 
     @Override
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
-        Client client = (Client) connection.session();
+        Client client = Client.of(connection);
         int start = reply.size();
         int firstCommit = held == null ? 0 : held.ledger().size();
-        reply.resp3(client.protocol() == 3);
+        reply.resp3(client.options().isResp3());
         reply.clearError();
         List<Transaction.Queued> queued = client.transaction().queue();
         try {
-            if (held != null && client.keyspacePass() != null) {
-                client.keyspacePass().returnCommits(held.ledger());
+            if (held != null && client.request().keyspacePass() != null) {
+                client.request().keyspacePass().returnCommits(held.ledger());
             }
             dispatch(client, arguments, reply);
-            if (reply.size() - start > LinkHeaders.MAX_SHARED_BYTES && client.isShared()) {
+            if (reply.size() - start > LinkHeaders.MAX_SHARED_BYTES
+                    && client.gateway().isSharedLink()) {
                 relieveSharedLink(client, reply, start, firstCommit);
             }
         } catch (CommandException e) {
@@ -268,7 +269,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         }
         boolean isSuspended = connection.isSuspended();
         RequestSlots request = isSuspended || reply.errorAt(start) != null ? order.describe(arguments, queued) : null;
-        client.swapSuspendedRequest(isSuspended ? request : null);
+        client.request().swapSuspended(isSuspended ? request : null);
         answered(client, request, reply, start, firstCommit);
     }
 
@@ -277,14 +278,14 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
      * of its own. A write can't run twice, so only the requests of its client that follow it are sent back.
      */
     private void relieveSharedLink(Client link, ReplyWriter reply, int start, int firstCommit) {
-        if (Objects.requireNonNull(link.lastCommand()).is(Flag.READONLY)) {
+        if (Objects.requireNonNull(link.request().lastCommand()).is(Flag.READONLY)) {
             reply.truncate(start);
             if (held != null) {
                 held.ledger().truncate(firstCommit);
             }
             Admission.sendBack(reply);
         } else {
-            Objects.requireNonNull(link.headers()).endTurn();
+            Objects.requireNonNull(link.gateway().headers()).endTurn();
         }
     }
 
@@ -296,21 +297,21 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private void answered(
             Client client, @Nullable RequestSlots request, ReplyWriter reply, int start, int firstCommit) {
         reply.replaceIfCut(start, Errors.REPLY_TOO_LARGE);
-        if (client.awaitsConfirmation() && !client.connection().isSuspended() && !reply.isCut()) {
-            client.swapSuspendedRequest(request);
+        if (client.request().awaitsConfirmation() && !client.connection().isSuspended() && !reply.isCut()) {
+            client.request().swapSuspended(request);
             holdUntilConfirmed(client, reply, start, firstCommit);
             return;
         }
-        KeyspacePass pass = client.keyspacePass();
+        KeyspacePass pass = client.request().keyspacePass();
         if (pass != null) {
             endAttempt(client, pass, reply, start, firstCommit);
         }
         if (reply.hasError()) { // from a gate: Execution has counted the errors of commands
             execution.countError(reply);
         }
-        if (client.replies() != Client.Replies.ON && !client.connection().isSuspended()) {
+        if (!client.replyMode().isOn() && !client.connection().isSuspended()) {
             reply.truncate(start);
-            client.replyDropped();
+            client.replyMode().replyDropped();
         }
         String error = request == null ? null : reply.errorAt(start);
         if (request != null && error != null) {
@@ -324,9 +325,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
                     RequestOrder.committed(client, request, held.ledger(), firstCommit, reply.size() > start);
             held.answered(start, reply.size(), firstCommit, read);
         }
-        ClientCache cache = client.cache();
-        if (cache != null && !client.connection().isSuspended()) {
-            cache.answered(client, reply);
+        if (!client.connection().isSuspended()) {
+            client.tracking().answered(reply);
         }
     }
 
@@ -339,16 +339,17 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
                 : held.ledger().handOver(firstCommit);
         client.connection().suspend();
         client.connection().keepPushes();
-        client.takeConfirmation().thenAccept(error -> client.connection().resumeAnswered(late -> {
-            answerLate(client, late, commits, error.isEmpty() ? to -> to.raw(answer) : to -> to.error(error));
-            Clients.closeIfDeleted(client);
-        }));
+        client.request().takeConfirmation().thenAccept(error -> client.connection()
+                .resumeAnswered(late -> {
+                    answerLate(client, late, commits, error.isEmpty() ? to -> to.raw(answer) : to -> to.error(error));
+                    Clients.closeIfDeleted(client);
+                }));
     }
 
     /** Called when a command on all keys has its reply, or waits for a slot. */
     private void endAttempt(Client client, KeyspacePass pass, ReplyWriter reply, int start, int firstCommit) {
         if (!client.connection().isSuspended()) {
-            client.keyspacePass(null);
+            client.request().keyspacePass(null);
             String error = pass.hasChanges() ? reply.errorAt(start) : null;
             if (error != null) { // a refusal would say that nothing was changed
                 reply.truncate(start);
@@ -374,10 +375,10 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         if (held != null && commits != null) {
             held.ledger().adopt(commits);
         }
-        reply.resp3(client.protocol() == 3);
+        reply.resp3(client.options().isResp3());
         reply.clearError();
         answer.accept(reply);
-        answered(client, client.swapSuspendedRequest(null), reply, start, firstCommit);
+        answered(client, client.request().swapSuspended(null), reply, start, firstCommit);
     }
 
     @Override
@@ -409,7 +410,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             }
         }
         if (spec == null) {
-            if (client.isGateway() && LinkHeaders.isHeader(arguments)) {
+            if (client.gateway().isLink() && LinkHeaders.isHeader(arguments)) {
                 LinkHeaders.apply(client, arguments);
             } else {
                 execution.rejectUnknown(client, arguments, reply);
@@ -420,22 +421,25 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             execution.reject(client, spec, reply, Errors.wrongArity(spec.fullName()));
             return;
         }
-        if (!client.isAuthenticated() && access.users().isLoginNeeded() && !spec.is(Flag.NO_AUTH)) {
+        if (!client.login().isAuthenticated() && access.users().isLoginNeeded() && !spec.is(Flag.NO_AUTH)) {
             execution.reject(client, spec, reply, "NOAUTH Authentication required.");
             return;
         }
-        if (!client.user().isUnrestricted()) {
+        if (!client.login().user().isUnrestricted()) {
             String refusal = access.refusal(client, spec, arguments, execution.nowMs());
             if (refusal != null) {
                 execution.reject(client, spec, reply, refusal);
                 return;
             }
         }
-        if (client.isSubscribed() && client.protocol() == 2 && !spec.is(Flag.ALLOW_SUBSCRIBED)) {
+        if (client.subscriptions().isSubscribed()
+                && client.options().protocol() == 2
+                && !spec.is(Flag.ALLOW_SUBSCRIBED)) {
             execution.reject(client, spec, reply, Errors.notWhileSubscribed(spec));
             return;
         }
-        if (client.isMonitor() && (spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.is(Flag.MAY_REPLICATE))) {
+        if (client.subscriptions().isMonitor()
+                && (spec.is(Flag.READONLY) || spec.is(Flag.WRITE) || spec.is(Flag.MAY_REPLICATE))) {
             execution.reject(client, spec, reply, "ERR Replica can't interact with the keyspace");
             return;
         }
@@ -475,7 +479,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             }
         } else if (executes) {
             transactions.run(client, spec, arguments, reply);
-        } else if (!client.isReadOnly() || !formerSlots.takesRead(client, spec, arguments)) {
+        } else if (!client.options().isReadOnly() || !formerSlots.takesRead(client, spec, arguments)) {
             runCommand(client, spec, arguments, reply);
         }
     }
@@ -502,8 +506,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             if (admission.awaitsAllowance(client, spec, arguments)) {
                 return Verdict.SUSPENDED;
             }
-        } else if (client.lacksAllowanceSinceNs() != 0 && AllowanceGate.needsMemory(client, spec)) {
-            client.lacksAllowanceSinceNs(0);
+        } else if (client.request().lacksAllowanceSinceNs() != 0 && AllowanceGate.needsMemory(client, spec)) {
+            client.request().lacksAllowanceSinceNs(0);
         }
         if (tooLarge == null) {
             return Verdict.RUNS;
@@ -523,7 +527,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     void leftLane(ScriptRequest request, @Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
         Client client = request.client();
         waits.schedule(client, () -> {
-            client.leavesLane(request);
+            client.request().leavesScriptThread(request);
             if (client.isGone()) {
                 client.release();
             }
@@ -542,8 +546,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     // ---- single commands ----
 
     private void runCommand(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        client.requested(spec, execution.nowMs());
-        call.begin(client, databases.get(client.database()), reply, execution.nowMs());
+        client.request().received(spec, execution.nowMs());
+        call.begin(client, databases.get(client.options().database()), reply, execution.nowMs());
         if (spec.hasSingleKey(arguments)) {
             runInSlot(client, spec, arguments, reply);
             return;
@@ -607,11 +611,12 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
      * has missed a slot that has left meanwhile.
      */
     private void runWithoutKeys(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        if (spec.isWholeKeyspace() && client.keyspacePass() == null) {
+        if (spec.isWholeKeyspace() && client.request().keyspacePass() == null) {
             formerSlots.noteRequest(client, spec);
-            client.keyspacePass(new KeyspacePass(runtime.nanoTime()));
+            client.request().keyspacePass(new KeyspacePass(runtime.nanoTime()));
         }
-        boolean needsLease = spec.is(Flag.WRITE) || spec.isWholeKeyspace() && client.headers() != null;
+        boolean needsLease = spec.is(Flag.WRITE)
+                || spec.isWholeKeyspace() && client.gateway().headers() != null;
         List<Slot> flushed = spec.wholeSlotsWritten(call.keyspace(), arguments);
         int start = reply.size();
         while (true) {

@@ -3,7 +3,7 @@ package dev.rondo.server.dispatch;
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.ClientCache;
+import dev.rondo.server.client.session.Tracking;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -200,7 +200,7 @@ final class Execution {
             stats.elsewhereNs += late.elsewhereNs();
             observers.served(
                     client,
-                    databases.get(client.database()),
+                    databases.get(client.options().database()),
                     late.spec(),
                     late.arguments(),
                     late.tookNs(),
@@ -237,9 +237,9 @@ final class Execution {
      */
     private void remember(CommandSpec spec) {
         Client client = Client.orNull(call);
-        ClientCache cache = client == null ? null : client.cache();
-        if (cache != null && !spec.categories().contains(Category.SCRIPTING)) {
-            cache.remember(call);
+        Tracking tracking = client == null ? Tracking.NONE : client.tracking();
+        if (tracking != Tracking.NONE && !spec.categories().contains(Category.SCRIPTING)) {
+            tracking.remember(call);
         }
     }
 
@@ -261,7 +261,7 @@ final class Execution {
     void reject(Client client, @Nullable CommandSpec spec, ReplyWriter reply, String error) {
         if (spec != null) {
             stats.countRejection(spec.id());
-            client.requested(spec, nowMs);
+            client.request().received(spec, nowMs);
         }
         if (spec != null && isExec(spec)) {
             client.transaction().close();

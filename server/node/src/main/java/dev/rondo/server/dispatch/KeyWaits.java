@@ -94,7 +94,7 @@ final class KeyWaits {
         Client client = Client.of(call);
         BlockedClient blocked = new BlockedClient(this, call.deferReply(), call.database(), wait);
         client.connection().block(blocked::leave);
-        client.blocked(blocked);
+        client.blocking().begin(blocked);
         for (byte[] key : wait.keys()) {
             call.keys().slotOf(key).listeners().join(call.stored(key), blocked);
             if (wait.taker().dependsOnTime()) {
@@ -177,7 +177,7 @@ final class KeyWaits {
     /** Runs a task on the client's event loop, with no slot locked. */
     void schedule(Client client, Runnable task) {
         try {
-            client.execute(() -> Guard.run(log, "Those who wait for keys can't be served", task));
+            client.connection().execute(() -> Guard.run(log, "Those who wait for keys can't be served", task));
         } catch (RejectedExecutionException e) {
             log.debug("The node stops, and its clients are gone", e);
         }
@@ -329,7 +329,7 @@ final class KeyWaits {
         Client client = blocked.client();
         reply.reset();
         reply.budget(node.databases().memory());
-        reply.resp3(client.protocol() == 3);
+        reply.resp3(client.options().isResp3());
         reply.clearError();
         int kept = ledger == null ? 0 : ledger.size();
         call.begin(client, blocked.keyspace(), reply, nowMs);

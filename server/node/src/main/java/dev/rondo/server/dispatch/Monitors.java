@@ -29,7 +29,7 @@ public final class Monitors {
 
     /** Shows the client every command from now on. */
     public synchronized void add(Client client) {
-        client.monitors(() -> remove(client));
+        client.subscriptions().beginMonitoring(() -> remove(client));
         clients.add(client);
         present = true;
     }
@@ -61,7 +61,7 @@ public final class Monitors {
         line[at] = '\r';
         line[at + 1] = '\n';
         for (Client client : clients) {
-            client.push(line, client::isMonitor);
+            client.connection().push(line, client.subscriptions()::isMonitor);
         }
     }
 

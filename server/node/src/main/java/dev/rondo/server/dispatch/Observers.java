@@ -149,8 +149,9 @@ public final class Observers {
     void show(Call call, CommandSpec spec, byte[][] arguments, boolean inScript) {
         Client client = Client.orNull(call);
         if (monitors.isPresent() && client != null && !spec.is(Flag.ADMIN)) {
-            String origin = inScript ? "lua" : client.originAddress();
-            int database = inScript ? call.database().number() : client.database();
+            String origin = inScript ? "lua" : client.origin().address();
+            int database =
+                    inScript ? call.database().number() : client.options().database();
             try {
                 monitors.show(clock.nowMicros(), database, origin, spec.redacted(arguments));
             } catch (RuntimeException | Error e) {
@@ -178,8 +179,8 @@ public final class Observers {
                             clock.nowMs() / 1000,
                             cost,
                             spec.redacted(arguments),
-                            client.originAddress(),
-                            client.originName());
+                            client.origin().address(),
+                            client.origin().name());
         }
     }
 }

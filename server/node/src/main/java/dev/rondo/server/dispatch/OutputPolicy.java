@@ -26,7 +26,7 @@ public final class OutputPolicy {
         if (client.isReplica()) {
             return OutputLimits.ClientClass.REPLICA;
         }
-        return client.isSubscribed() || client.isMonitor()
+        return client.subscriptions().isSubscribed() || client.subscriptions().isMonitor()
                 ? OutputLimits.ClientClass.PUBSUB
                 : OutputLimits.ClientClass.NORMAL;
     }

@@ -43,7 +43,7 @@ public final class RequestOrder {
     /** Takes note of an error reply. */
     static void failed(Client client, RequestSlots request, String error) {
         // A gateway repeats requests for its own clients. And it sends nothing behind a transaction.
-        if (client.proxySession() == null && !(client.isShared() && client.isInTransaction())) {
+        if (!client.gateway().isClient() && !(client.gateway().isSharedLink() && client.isInTransaction())) {
             fence(client, request, error);
         }
     }
@@ -57,8 +57,9 @@ public final class RequestOrder {
         boolean isScript = request.spec().runsOn() != CommandSpec.RunsOn.EVENT_LOOP;
         if (!isScript || slots.stream().anyMatch(slot -> RetryableErrors.isOfNode(error, slot))) {
             // A gateway lifts the fence only for the slot of the first key.
-            slots.stream().limit(client.isShared() ? 1 : slots.size()).forEach(slot -> client.fence()
-                    .raise(slot, error));
+            slots.stream()
+                    .limit(client.gateway().isSharedLink() ? 1 : slots.size())
+                    .forEach(slot -> client.fence().raise(slot, error));
         }
     }
 

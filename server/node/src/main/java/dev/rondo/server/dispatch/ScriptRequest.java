@@ -93,7 +93,7 @@ public final class ScriptRequest implements LaneTask {
 
     /** The keys that the request uses. */
     Keyspace keyspace(Databases databases) {
-        return copies == null ? databases.get(client.database()) : copies.keyspace;
+        return copies == null ? databases.get(client.options().database()) : copies.keyspace;
     }
 
     /** Whether the request may use the keys of a command. If it runs on copies, it has only those that it has named. */

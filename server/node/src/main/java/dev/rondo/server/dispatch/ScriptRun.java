@@ -347,7 +347,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (request.isOnCopies() && spec.isWholeKeyspace()) {
             return WITH_SEVERAL_SLOTS;
         }
-        if (request.client().usesGateway() && !answersForCluster(spec, command)) {
+        if (request.client().gateway().isInUse() && !answersForCluster(spec, command)) {
             return spec.routing().error().isEmpty()
                     ? ONE_NODE
                     : "-" + spec.routing().error();
@@ -549,7 +549,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     private boolean isServed(Slot slot, CommandSpec spec) {
-        boolean readsReplica = request.client().isReadOnly() && !spec.is(Flag.WRITE);
+        boolean readsReplica = request.client().options().isReadOnly() && !spec.is(Flag.WRITE);
         boolean isPrimary = slot.isPrimary() && !request.client().isAtReplicaPort();
         return isPrimary || slot.role() == Slot.Role.REPLICA && slot.isInSync() && readsReplica;
     }

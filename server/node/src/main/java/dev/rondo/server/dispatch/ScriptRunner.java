@@ -169,7 +169,7 @@ public final class ScriptRunner {
     private void prepareReply(Client client) {
         reply.budget(memory());
         reply.reset();
-        reply.resp3(client.protocol() == 3);
+        reply.resp3(client.options().isResp3());
         reply.clearError();
     }
 
@@ -572,7 +572,8 @@ public final class ScriptRunner {
 
     /** Whether the client of the script may run a command. */
     boolean mayRun(CommandSpec spec, byte[][] command) {
-        return node.access().mayRun(Client.of(call).user(), call.database().number(), spec, command);
+        return node.access()
+                .mayRun(Client.of(call).login().user(), call.database().number(), spec, command);
     }
 
     /** Returns the error if the client of the script may not run a command; null if it may. */

@@ -39,7 +39,7 @@ final class ScriptStarter {
         switch (runner.serveInline(request, reply, execution.nowMs())) {
             case NOT_BEGUN -> sendToLane(request, reply);
             case DONE -> {
-                request.client().requested(request.spec(), execution.nowMs());
+                request.client().request().received(request.spec(), execution.nowMs());
                 if (held != null && !Guard.run(log, "The commits of a script are not known", this::adoptCommits)) {
                     reply.truncate(start);
                     request.client().connection().close(); // its replies could be wrong
@@ -86,9 +86,9 @@ final class ScriptStarter {
     /** Suspends the client until another thread answers the request. */
     private void suspend(ScriptRequest request) {
         Client client = request.client();
-        client.requested(request.spec(), execution.nowMs());
+        client.request().received(request.spec(), execution.nowMs());
         client.connection().suspend();
         client.connection().keepPushes(); // messages that the script publishes follow its reply
-        client.entersLane(request);
+        client.request().entersScriptThread(request);
     }
 }

@@ -10,8 +10,9 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Passes a client's changes of users, settings, functions and scripts on to the cluster. The client's reply then {@link
- * Client#awaitConfirmation waits} for the other nodes. No method waits for a disk or a node, but a change takes a lock
- * and copies the index of its section of the state. The checks throw a {@code CommandException}. Thread-safe.
+ * dev.rondo.server.client.RequestState#awaitConfirmation waits} for the other nodes. No method waits for a disk or a
+ * node, but a change takes a lock and copies the index of its section of the state. The checks throw a {@code
+ * CommandException}. Thread-safe.
  */
 public interface SharedState {
     /** For a server without a cluster. */

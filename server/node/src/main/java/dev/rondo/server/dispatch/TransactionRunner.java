@@ -74,15 +74,15 @@ final class TransactionRunner {
         if (admission.admitGrowth(client, spec, grows, reply) != Verdict.RUNS) {
             return;
         }
-        client.requested(spec, execution.nowMs());
+        client.request().received(spec, execution.nowMs());
         client.transaction().queue(spec, arguments);
         reply.queued();
     }
 
     /** Runs EXEC. */
     void run(Client client, CommandSpec exec, byte[][] arguments, ReplyWriter reply) {
-        client.requested(exec, execution.nowMs());
-        call.begin(client, databases.get(client.database()), reply, execution.nowMs());
+        client.request().received(exec, execution.nowMs());
+        call.begin(client, databases.get(client.options().database()), reply, execution.nowMs());
         boolean comesAgain = false;
         try {
             comesAgain = !runOrSuspend(client, exec, arguments);
@@ -372,7 +372,7 @@ final class TransactionRunner {
     private void runQueued(Client client, ReplyWriter reply) {
         try {
             runQueued(client, reply, queued -> {
-                call.keyspace(databases.get(client.database())); // an earlier command may be SELECT
+                call.keyspace(databases.get(client.options().database())); // an earlier command may be SELECT
                 execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
             });
         } finally {

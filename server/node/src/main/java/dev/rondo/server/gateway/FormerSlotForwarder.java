@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.Tracking;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
@@ -55,7 +56,7 @@ final class FormerSlotForwarder implements FormerSlotDetour {
     }
 
     private static boolean mayForward(Client client) {
-        return !client.isLocal() && !client.connection().isFromNode();
+        return !client.options().isLocal() && !client.connection().isFromNode();
     }
 
     /** Whether it does no harm that two nodes answer for a slot. DBSIZE would count its keys twice. */
@@ -83,7 +84,7 @@ final class FormerSlotForwarder implements FormerSlotDetour {
         boolean isScan = Route.of(spec) == Route.SCAN;
         long cursor = isScan ? ScanOptions.cursor(arguments[1]) : 0;
         BitSet slots = topology.servedAndFormerSlots();
-        KeyspacePass pass = requireNonNull(client.keyspacePass());
+        KeyspacePass pass = requireNonNull(client.request().keyspacePass());
         pass.leaveOutChanged(slots); // a flush may have begun before the first slot left
         if (slots.isEmpty() && pass.hasChanges()) {
             reply.ok();
@@ -111,8 +112,8 @@ final class FormerSlotForwarder implements FormerSlotDetour {
         if (!topology.hasFormerSlots() || !isPlainRead || !mayForward(client)) {
             return false;
         }
-        if (client.cache() != null || client.fence().isUp()) { // it would miss invalidations, or overtake a request
-            return false;
+        if (client.tracking() != Tracking.NONE || client.fence().isUp()) {
+            return false; // it would miss invalidations, or overtake a request
         }
         int slot = GatewayHandler.commonSlot(spec, arguments);
         if (slot < 0 || !topology.isFormerWithoutCopy(slot)) {

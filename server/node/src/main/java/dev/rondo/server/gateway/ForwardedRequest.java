@@ -282,7 +282,7 @@ final class ForwardedRequest implements Link.ReplyHandler {
 
     /** The reply to EXEC if a watched key has changed. */
     byte[] abortedReply() {
-        return session.client().isResp3() ? NULL_RESP3 : NULL_ARRAY;
+        return session.client().options().isResp3() ? NULL_RESP3 : NULL_ARRAY;
     }
 
     /**
@@ -316,7 +316,8 @@ final class ForwardedRequest implements Link.ReplyHandler {
     /** Why another part of the command was given up, or an earlier request for the slot; null if none was. */
     private @Nullable String earlierProblem() {
         String ofPart = whole == null ? null : whole.problem();
-        boolean followsFences = slot >= 0 && session.client().usesGateway(); // a cluster client's fences say MOVED
+        boolean followsFences =
+                slot >= 0 && session.client().gateway().isInUse(); // a cluster client's fences say MOVED
         return ofPart == null && followsFences ? session.client().fence().error(slot) : ofPart;
     }
 

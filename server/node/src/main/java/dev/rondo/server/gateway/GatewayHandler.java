@@ -3,7 +3,7 @@ package dev.rondo.server.gateway;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.RequestSlots;
-import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.client.session.ExternalWait;
 import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.ChannelUse;
 import dev.rondo.server.command.CommandException;
@@ -45,23 +45,6 @@ final class GatewayHandler implements RequestHandler {
     private static final BitSet ALL_SLOTS = allSlots(); // never changed
     private static final int NO_KEYS = -1;
     private static final int SEVERAL_SLOTS = -2;
-    /** The wait of a client with a command that blocks on another node. CLIENT UNBLOCK can't end it. */
-    private static final Blocked BLOCKED_REMOTELY = new Blocked() {
-        @Override
-        public boolean isOver() {
-            return false;
-        }
-
-        @Override
-        public boolean hasTimeout() {
-            return false;
-        }
-
-        @Override
-        public boolean unblock(boolean withError) {
-            return false;
-        }
-    };
 
     private final NodeRuntime runtime;
     private final Dispatcher local;
@@ -110,18 +93,18 @@ final class GatewayHandler implements RequestHandler {
     public Object opened(Connection connection) {
         Client client = node.clients().openedAtGateway(connection);
         client.home(local);
-        client.proxySession(new ProxySession(runtime, client, router));
+        client.gateway().becomesClient(new ProxySession(runtime, client, router));
         router.stats().clients.increment();
         return client;
     }
 
     private static ProxySession session(Client client) {
-        return (ProxySession) Objects.requireNonNull(client.proxySession());
+        return (ProxySession) Objects.requireNonNull(client.gateway().proxySession());
     }
 
     @Override
     public void closed(Connection connection) {
-        Client client = (Client) connection.session();
+        Client client = Client.of(connection);
         router.stats().clients.decrement();
         events.remove(client);
         local.closed(connection);
@@ -206,9 +189,9 @@ final class GatewayHandler implements RequestHandler {
     }
 
     private static Consumer<byte[]> reserve(Client client, PendingReplies in) {
-        boolean isWanted = client.replies() == Client.Replies.ON;
+        boolean isWanted = client.replyMode().isOn();
         if (!isWanted) {
-            client.replyDropped();
+            client.replyMode().replyDropped();
         }
         return in.reserve(isWanted);
     }
@@ -217,9 +200,9 @@ final class GatewayHandler implements RequestHandler {
 
     @Override
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
-        Client client = (Client) connection.session();
+        Client client = Client.of(connection);
         boolean isAuthenticated =
-                client.isAuthenticated() || !node.access().users().isLoginNeeded();
+                client.login().isAuthenticated() || !node.access().users().isLoginNeeded();
         CommandSpec spec = isAuthenticated ? commands.named(arguments) : null;
         if (spec == null) {
             local.request(connection, arguments, reply);
@@ -242,7 +225,7 @@ final class GatewayHandler implements RequestHandler {
         } else if (route == Route.BY_KEYS || route == Route.MULTI_SHARD) {
             byKeys(session, spec, route, arguments, reply);
         } else if (isFirst(session, arguments) && isPrepared(session, spec, route, arguments)) {
-            client.requested(spec, nowMs);
+            client.request().received(spec, nowMs);
             inOrder(session, spec, route, arguments, reply);
         }
     }
@@ -266,7 +249,8 @@ final class GatewayHandler implements RequestHandler {
 
     private Route route(Client client, CommandSpec spec, byte[][] arguments) {
         Route route = routes[spec.id()];
-        boolean isListening = client.isSubscribed() && client.protocol() == 2;
+        boolean isListening =
+                client.subscriptions().isSubscribed() && client.options().protocol() == 2;
         if (!spec.acceptsArity(arguments.length) || isListening && !spec.is(Flag.ALLOW_SUBSCRIBED)) {
             return Route.LOCAL; // the dispatcher refuses it
         }
@@ -342,17 +326,17 @@ final class GatewayHandler implements RequestHandler {
                 && route == Route.MULTI_SHARD
                 && !router.mayCrossSlots()
                 && spec.maySplit(arguments)) {
-            session.client().requested(spec, nowMs);
+            session.client().request().received(spec, nowMs);
             split(session, spec, arguments, reply);
         } else if (slot == SEVERAL_SLOTS) {
             if (isFirst(session, arguments)) {
-                session.client().requested(spec, nowMs);
+                session.client().request().received(spec, nowMs);
                 exclusive(session, spec, arguments, reply);
             }
         } else if (isLocal && mayRunLocally(session)) {
             runLocally(session, spec, slot, arguments, reply);
         } else {
-            session.client().requested(spec, nowMs);
+            session.client().request().received(spec, nowMs);
             forward(session, spec, slot, arguments, reply);
         }
     }
@@ -362,7 +346,7 @@ final class GatewayHandler implements RequestHandler {
      * necessary if {@link #runLocally} would not see a redirection: the reply is dropped, or can still change.
      */
     private boolean mayRunLocally(ProxySession session) {
-        return !session.waitsForThisNode() && session.client().replies() == Client.Replies.ON && !redirectsLate;
+        return !session.waitsForThisNode() && session.client().replyMode().isOn() && !redirectsLate;
     }
 
     /** The slot of all keys, {@link #NO_KEYS} or {@link #SEVERAL_SLOTS}. */
@@ -500,7 +484,7 @@ final class GatewayHandler implements RequestHandler {
         ForwardedRequest request = new ForwardedRequest(
                         session, arguments, KeySlot.of(keys[0]), spec.is(Flag.READONLY), late -> {
                             if (blocks) {
-                                client.blocked(null);
+                                client.blocking().end();
                                 client.connection().resume(nothing -> {});
                             }
                             onReply.accept(late);
@@ -508,7 +492,7 @@ final class GatewayHandler implements RequestHandler {
                 .exclusive()
                 .of(spec);
         if (blocks) { // a client that goes away must not get an element
-            client.blocked(BLOCKED_REMOTELY);
+            client.blocking().begin(ExternalWait.OTHER_NODE);
             client.connection().block(request::abandon);
         }
         session.submit(request);

@@ -140,14 +140,14 @@ final class Link implements Upstream.Events {
             database = 0;
             upstream.prefix(header);
         }
-        if (database != client.database()) {
-            database = client.database();
+        if (database != client.options().database()) {
+            database = client.options().database();
             upstream.prefix(LinkHeaders.database(database));
         }
-        String name = client.account().name();
-        if (protocol != client.protocol() || !user.equals(name)) {
+        String name = client.login().account().name();
+        if (protocol != client.options().protocol() || !user.equals(name)) {
             user = name;
-            protocol = client.protocol();
+            protocol = client.options().protocol();
             send(new ActReply(), RONDO, ACT, Ascii.bytes(name), PROTOCOLS[protocol - 2]);
         }
     }

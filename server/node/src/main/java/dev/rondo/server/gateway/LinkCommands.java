@@ -59,15 +59,17 @@ final class LinkCommands {
         if (!client.connection().isFromNode()) {
             throw new CommandException(NO_GATEWAY);
         }
-        client.becomesGateway(Arguments.is(call.argument(2), "shared"));
+        client.gateway().becomesLink(Arguments.is(call.argument(2), "shared"));
+        client.login().authenticated(true);
+        client.options().noEvict(true);
         if (Arguments.is(call.argument(2), "backup")) {
-            client.account(Account.ofNode());
+            client.login().account(Account.ofNode());
         }
         call.reply().ok();
     }
 
     private static Client gateway(Call call) {
-        if (!Client.of(call).isGateway()) {
+        if (!Client.of(call).gateway().isLink()) {
             throw new CommandException(NO_GATEWAY);
         }
         return Client.of(call);
@@ -78,12 +80,12 @@ final class LinkCommands {
         Client client = gateway(call);
         String name = Ascii.string(call.argument(2));
         Account account = parts.node().get().access().users().find(name);
-        client.protocol(Arguments.is(call.argument(3), "3") ? 3 : 2);
+        client.options().protocol(Arguments.is(call.argument(3), "3") ? 3 : 2);
         if (account == null) { // one of the two nodes lacks the newest change
-            client.account(Account.ofNobody(name));
+            client.login().account(Account.ofNobody(name));
             throw new CommandException("ERR No such user. The next requests have no permissions.");
         }
-        client.account(account);
+        client.login().account(account);
         call.reply().ok();
     }
 
@@ -106,7 +108,7 @@ final class LinkCommands {
 
     /** RONDO EVENTS: subscribes to the keyspace events of this node. */
     private void events(Call call) {
-        Subscriber subscriber = gateway(call).subscriber(parts.broker());
+        Subscriber subscriber = gateway(call).subscriptions().subscriber(parts.broker());
         for (String pattern : Broker.EVENT_PATTERNS) {
             subscriber.subscribe(Kind.PATTERN, Ascii.bytes(pattern));
         }

@@ -156,7 +156,7 @@ final class TransactionForwarder {
             Transaction.Queued command = queue.get(i);
             scripts.remember(command, replies.get(i));
             if (command.spec().is(Flag.SELECTS_DATABASE) && !EncodedReplies.isError(replies.get(i))) {
-                client.database(Arguments.toInt(command.arguments()[1]));
+                client.options().database(Arguments.toInt(command.arguments()[1]));
             }
         }
     }

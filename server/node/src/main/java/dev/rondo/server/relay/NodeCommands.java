@@ -50,7 +50,7 @@ final class NodeCommands implements Detour {
 
     @Override
     public boolean takes(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
-        if (!contains(spec) || client.isLocal()) {
+        if (!contains(spec) || client.options().isLocal()) {
             return false;
         }
         if (client.isInTransaction()) {
@@ -69,7 +69,7 @@ final class NodeCommands implements Detour {
             return true;
         }
         if (becomesLocal) {
-            client.becomesLocal();
+            client.options().becomesLocal();
             router.epoch().remove(client.connection());
         }
         return false;
@@ -77,26 +77,26 @@ final class NodeCommands implements Detour {
 
     private static RelayHeader headerOf(Client client) {
         RelayHeader.LocalSession.Builder session = RelayHeader.LocalSession.newBuilder()
-                .setProtocol(client.protocol())
-                .setDatabase(client.database());
-        if (client.isAuthenticated()) {
-            session.setUser(client.account().name());
+                .setProtocol(client.options().protocol())
+                .setDatabase(client.options().database());
+        if (client.login().isAuthenticated()) {
+            session.setUser(client.login().account().name());
         }
         return RelayedClient.headerOf(client.connection()).setLocal(session).build();
     }
 
     /** Gives a client that was sent to this node the state that it had on the other one. */
     void restore(Client client, RelayHeader.LocalSession session) {
-        client.becomesLocal();
-        client.protocol(session.getProtocol() == 3 ? 3 : 2);
-        client.database(session.getDatabase());
+        client.options().becomesLocal();
+        client.options().protocol(session.getProtocol() == 3 ? 3 : 2);
+        client.options().database(session.getDatabase());
         if (session.getIsAuthorized()) {
-            client.account(Account.ofNode());
-            client.authenticated(true);
+            client.login().account(Account.ofNode());
+            client.login().authenticated(true);
         } else if (session.hasUser()) {
             Account account = users.find(session.getUser());
-            client.account(account == null ? Account.ofNobody(session.getUser()) : account);
-            client.authenticated(true);
+            client.login().account(account == null ? Account.ofNobody(session.getUser()) : account);
+            client.login().authenticated(true);
         }
     }
 

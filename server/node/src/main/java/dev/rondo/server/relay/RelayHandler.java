@@ -53,7 +53,7 @@ final class RelayHandler implements RequestHandler {
     public Object opened(Connection connection) {
         Client client = (Client) dispatcher.opened(connection);
         if (connection.isFromNode()) {
-            client.becomesLocal();
+            client.options().becomesLocal();
         } else if (connection.origin() instanceof RelayedClient relayed
                 && relayed.header().hasLocal()) {
             nodeCommands.restore(client, relayed.header().getLocal());
@@ -64,7 +64,7 @@ final class RelayHandler implements RequestHandler {
     @Override
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
         Epoch epoch = epochs.get(connection);
-        if (((Client) connection.session()).isLocal()) {
+        if (Client.of(connection).options().isLocal()) {
             answerLocalClient(connection, arguments, reply);
         } else if (epoch == null) {
             route(connection, arguments, reply);

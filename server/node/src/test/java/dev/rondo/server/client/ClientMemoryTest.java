@@ -74,7 +74,7 @@ class ClientMemoryTest {
 
         @Override
         public void closed(Connection connection) {
-            clients.closed((Client) connection.session());
+            clients.closedClient.of(connection);
         }
     }
 

@@ -97,7 +97,7 @@ public final class SnapshotSessions {
     }
 
     private static boolean isFromSchedule(Call call) {
-        return Client.of(call).account().isOfNode();
+        return Client.of(call).login().account().isOfNode();
     }
 
     static String errorOf(Throwable failure) {

@@ -183,12 +183,16 @@ public final class LiveConfig {
         for (Client client : timeoutMs > 0 ? clients.all() : clients.memory().active()) {
             client.connection().enforceInputLimit();
             boolean idle = timeoutMs > 0
-                    && nowMs - client.lastRequestMs() > timeoutMs
+                    && nowMs - client.request().lastRequestMs() > timeoutMs
                     && client.connection().stillMs() > timeoutMs;
-            if (idle && !client.isSubscribed() && !client.isBlocked() && !client.isGateway() && !client.isReplica()) {
+            if (idle
+                    && !client.subscriptions().isSubscribed()
+                    && !client.blocking().isBlocked()
+                    && !client.gateway().isLink()
+                    && !client.isReplica()) {
                 client.connection().close();
             } else if (client.connection().pendingOutputBytes() > 0) {
-                client.execute(client.connection()::enforceOutputLimit);
+                client.connection().execute(client.connection()::enforceOutputLimit);
             }
         }
     }

@@ -173,11 +173,13 @@ public final class ClusterState implements SharedState, AutoCloseable {
         Requirement requirement = new Requirement.Revocations(document -> entries.entrySet().stream()
                 .allMatch(each ->
                         UserEntries.hasRevocations(document.get(StateKind.USER, each.getKey()), each.getValue())));
-        client.awaitConfirmation(thread.confirm(requirement)
-                .thenApply(reason -> users.isAnyOverruled(entries)
-                        ? unconfirmedError(
-                                "a change on another node has replaced it", "Check ACL GETUSER and repeat the command.")
-                        : errorFor(reason)));
+        client.request()
+                .awaitConfirmation(thread.confirm(requirement)
+                        .thenApply(reason -> users.isAnyOverruled(entries)
+                                ? unconfirmedError(
+                                        "a change on another node has replaced it",
+                                        "Check ACL GETUSER and repeat the command.")
+                                : errorFor(reason)));
     }
 
     @Override
@@ -216,7 +218,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
 
     @Override
     public void librariesChanged(Client client) {
-        client.awaitConfirmation(publishLibraries());
+        client.request().awaitConfirmation(publishLibraries());
     }
 
     @Override
@@ -244,7 +246,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
         }
         // A script that another client has just loaded, on any node, may still be on its way.
         if (known == null || runtime.wallMs() - known.version() < BRIEF_WAIT_MS) {
-            client.awaitConfirmation(briefConfirmation());
+            client.request().awaitConfirmation(briefConfirmation());
         }
     }
 
@@ -278,7 +280,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
         synchronized (store) {
             note.run();
         }
-        client.awaitConfirmation(briefConfirmation());
+        client.request().awaitConfirmation(briefConfirmation());
     }
 
     private void checkRoom(StateKind kind, Map<String, Integer> sizes) {
@@ -294,7 +296,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
     }
 
     private void holdReply(Client client, CompletableFuture<String> outcome) {
-        client.awaitConfirmation(outcome.thenApply(this::errorFor));
+        client.request().awaitConfirmation(outcome.thenApply(this::errorFor));
     }
 
     /** Empty for a confirmed change, which has no reason. */

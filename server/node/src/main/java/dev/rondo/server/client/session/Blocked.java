@@ -5,24 +5,6 @@ public interface Blocked {
     /** Error that the client receives if {@code CLIENT UNBLOCK} ends the wait with the option {@code ERROR}. */
     String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
-    /** The wait of a client during a pause, such as CLIENT PAUSE. It ends only with the pause. */
-    Blocked BY_PAUSE = new Blocked() {
-        @Override
-        public boolean isOver() {
-            return false;
-        }
-
-        @Override
-        public boolean hasTimeout() {
-            return false;
-        }
-
-        @Override
-        public boolean unblock(boolean withError) {
-            return false;
-        }
-    };
-
     /** Whether the wait has ended. The reply may still be on its way. */
     boolean isOver();
 

@@ -202,7 +202,7 @@ public final class ClusterCommands {
     private void readOnly(Call call, boolean yes) {
         service();
         if (!call.isInScript()) { // a script ends before it could matter
-            Client.of(call).readOnly(yes);
+            Client.of(call).options().readOnly(yes);
         }
         call.reply().ok();
     }

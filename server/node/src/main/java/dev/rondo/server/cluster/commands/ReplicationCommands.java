@@ -94,7 +94,7 @@ public final class ReplicationCommands {
             if (!leave()) {
                 return false;
             }
-            client.blocked(null);
+            client.blocking().end();
             client.connection().resume(writer -> late.answer(writer, reply));
             return true;
         }
@@ -175,7 +175,7 @@ public final class ReplicationCommands {
             roleOfReplica(call.reply(), cluster.clientRouting().ownPrimary(), cluster.reachable());
             return;
         }
-        boolean hidesNodes = Client.of(call).usesGateway();
+        boolean hidesNodes = Client.of(call).gateway().isInUse();
         List<ReplicaLag> replicas = cluster == null || hidesNodes ? List.of() : cluster.followers();
         long offset = cluster == null || hidesNodes ? 0 : cluster.replication().offset();
         call.reply().array(3);
@@ -274,7 +274,7 @@ public final class ReplicationCommands {
         }
         Waiter waiter = new Waiter(client, call.deferReply(), goal, answer);
         client.connection().block(waiter::leave);
-        client.blocked(waiter);
+        client.blocking().begin(waiter);
         if (timeoutMs > 0) {
             waiter.alarm =
                     client.connection().loop().schedule(() -> waiter.end(answer), timeoutMs, TimeUnit.MILLISECONDS);

@@ -91,7 +91,7 @@ public final class RondoCommands {
                         "ERR The gateway answers for the whole cluster; connect to the port of a node"))
                 .runs(call -> {
                     if (call.isCluster()) {
-                        Client.of(call).becomesLocal();
+                        Client.of(call).options().becomesLocal();
                     }
                     call.reply().ok();
                 });
@@ -102,7 +102,8 @@ public final class RondoCommands {
                 .flags(Flag.ADMIN, Flag.NOSCRIPT, Flag.LOADING, Flag.STALE)
                 .routing(Routing.ONE_NODE)
                 .runs(call -> {
-                    if (!config.allows(Config.ADMIN_COMMAND, Client.of(call).isFromThisHost())) {
+                    if (!config.allows(
+                            Config.ADMIN_COMMAND, Client.of(call).origin().isThisHost())) {
                         throw new CommandException(NOT_ALLOWED);
                     }
                     service();

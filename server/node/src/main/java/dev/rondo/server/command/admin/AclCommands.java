@@ -74,7 +74,7 @@ public final class AclCommands {
                                 .runs(this::setUser),
                         admin("users", 2).routing(Routing.CLUSTER_STATE).runs(this::users),
                         sub("whoami", 2).routing(Routing.CONNECTION).runs(call -> call.reply()
-                                .bulk(Client.of(call).account().name())))
+                                .bulk(Client.of(call).login().account().name())))
                 .container());
     }
 

@@ -162,8 +162,8 @@ public final class ConfigCommands {
         Map<String, String> values = new LinkedHashMap<>();
         List<String> effectless = new ArrayList<>();
         boolean readsFiles = false;
-        boolean mayChangeProtected =
-                parts.config().allows(Config.PROTECTED_CONFIGS, Client.of(call).isFromThisHost());
+        boolean mayChangeProtected = parts.config()
+                .allows(Config.PROTECTED_CONFIGS, Client.of(call).origin().isThisHost());
         for (int i = 2; i < call.count(); i += 2) {
             String name = Ascii.string(call.argument(i));
             Directive<?> directive = Config.find(name);

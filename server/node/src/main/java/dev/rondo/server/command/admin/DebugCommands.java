@@ -83,7 +83,8 @@ public final class DebugCommands {
     }
 
     private void debug(Call call) {
-        if (!parts.config().allows(Config.DEBUG_COMMAND, Client.of(call).isFromThisHost())) {
+        if (!parts.config()
+                .allows(Config.DEBUG_COMMAND, Client.of(call).origin().isThisHost())) {
             throw new CommandException("ERR DEBUG command not allowed. If the enable-debug-command option is set to"
                     + " \"local\", you can run it from a local connection, otherwise you need to set this option in the"
                     + " configuration file, and then restart the server.");

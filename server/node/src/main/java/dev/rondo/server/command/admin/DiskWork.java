@@ -34,7 +34,7 @@ final class DiskWork {
 
     /** Waits for the other nodes if the work has changed the cluster's state. */
     private static Consumer<ReplyWriter> confirmed(NodeRuntime runtime, Client client, Consumer<ReplyWriter> answer) {
-        String error = runtime.join(client.takeConfirmation());
+        String error = runtime.join(client.request().takeConfirmation());
         return error.isEmpty()
                 ? answer
                 : reply -> {

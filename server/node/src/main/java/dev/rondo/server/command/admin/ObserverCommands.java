@@ -39,7 +39,7 @@ public final class ObserverCommands {
         if (client.isInTransaction()) {
             throw new CommandException("ERR MONITOR isn't allowed for DENY BLOCKING client");
         }
-        if (!client.isMonitor()) {
+        if (!client.subscriptions().isMonitor()) {
             parts.node().get().observers().monitors().add(client);
             outputPolicy.apply(client);
             call.reply().ok();

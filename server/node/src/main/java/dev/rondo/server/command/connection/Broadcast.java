@@ -171,7 +171,7 @@ final class Broadcast implements ChangeListener {
             if (by == null) {
                 timer.after(0, this::send);
             } else {
-                by.execute(this::send);
+                by.connection().execute(this::send);
             }
         } else if (prefix.isFull()) {
             prefix.send();

@@ -139,7 +139,7 @@ public final class ClientCommands {
     }
 
     private static void getName(Call call) {
-        String name = Client.of(call).name();
+        String name = Client.of(call).names().name();
         if (name.isEmpty()) {
             call.reply().nullBulk();
         } else {
@@ -148,7 +148,7 @@ public final class ClientCommands {
     }
 
     private static void setName(Call call) {
-        Client.of(call).name(validName(call.argument(2)));
+        Client.of(call).names().name(validName(call.argument(2)));
         call.reply().ok();
     }
 
@@ -180,9 +180,9 @@ public final class ClientCommands {
         }
         String value = Ascii.string(call.argument(3));
         if (isName) {
-            Client.of(call).libraryName(value);
+            Client.of(call).names().libraryName(value);
         } else {
-            Client.of(call).libraryVersion(value);
+            Client.of(call).names().libraryVersion(value);
         }
         call.reply().ok();
     }
@@ -253,8 +253,8 @@ public final class ClientCommands {
                 killed++;
                 if (client == caller) {
                     client.connection().closeAfterReply();
-                } else if (caller.actsFor(client)) {
-                    client.execute(client.connection()::closeAfterReply);
+                } else if (caller.origin().is(client)) {
+                    client.connection().execute(client.connection()::closeAfterReply);
                 } else {
                     clients().kill(client);
                 }
@@ -302,14 +302,14 @@ public final class ClientCommands {
     private static void reply(Call call) {
         Client client = Client.of(call);
         if (Arguments.is(call.argument(2), "on")) {
-            client.replies(Client.Replies.ON);
+            client.replyMode().turnOn();
             call.reply().ok();
         } else if (Arguments.is(call.argument(2), "off")) {
-            client.replies(Client.Replies.OFF);
+            client.replyMode().turnOff();
         } else if (!Arguments.is(call.argument(2), "skip")) {
             throw CommandException.syntax();
-        } else if (client.replies() != Client.Replies.OFF) {
-            client.replies(Client.Replies.SKIP_NEXT);
+        } else {
+            client.replyMode().skipNext();
         }
     }
 
@@ -323,7 +323,7 @@ public final class ClientCommands {
         if (on && !parts.node().get().ownership().isCluster()) {
             throw new CommandException(Errors.CLUSTER_DISABLED);
         }
-        if (on && Client.of(call).protocol() != 3) {
+        if (on && Client.of(call).options().protocol() != 3) {
             throw new CommandException("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3. Send HELLO 3 first.");
         }
         clients().hearsMoves(Client.of(call), on);
@@ -333,7 +333,7 @@ public final class ClientCommands {
     /** Ignores unknown capabilities, so that clients may name those of later versions. */
     private static void capabilities(Call call) {
         if (Stream.of(call.arguments()).skip(2).anyMatch(word -> Arguments.is(word, "redirect"))) {
-            Client.of(call).followsRedirects(true);
+            Client.of(call).options().followsRedirects(true);
         }
         call.reply().ok();
     }
@@ -342,17 +342,17 @@ public final class ClientCommands {
         if (!call.databases().isImporting() && !Arguments.is(call.argument(2), "off")) {
             throw new CommandException("ERR Server is not in import mode");
         }
-        Client.of(call).importSource(onOrOff(call.argument(2)));
+        Client.of(call).options().importSource(onOrOff(call.argument(2)));
         call.reply().ok();
     }
 
     private static void noEvict(Call call) {
-        Client.of(call).noEvict(onOrOff(call.argument(2)));
+        Client.of(call).options().noEvict(onOrOff(call.argument(2)));
         call.reply().ok();
     }
 
     private static void noTouch(Call call) {
-        Client.of(call).noTouch(onOrOff(call.argument(2)));
+        Client.of(call).options().noTouch(onOrOff(call.argument(2)));
         call.reply().ok();
     }
 
@@ -375,7 +375,7 @@ public final class ClientCommands {
             throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
         }
         Client target = clients().find(call.longArgument(2));
-        Blocked blocked = target == null ? null : target.blocked();
+        Blocked blocked = target == null ? null : target.blocking().current();
         call.reply().integer(blocked != null && blocked.unblock(withError) ? 1 : 0);
     }
 

@@ -44,7 +44,8 @@ final class ClientFilter {
 
         /** Never true for MASTER: the link to a source is not a client. */
         boolean includes(Client client) {
-            return this == (client.isReplica() ? REPLICA : client.isSubscribed() ? PUBSUB : NORMAL);
+            return this
+                    == (client.isReplica() ? REPLICA : client.subscriptions().isSubscribed() ? PUBSUB : NORMAL);
         }
     }
 
@@ -118,7 +119,7 @@ final class ClientFilter {
 
     /** Refuses an id that would name a different client on each node. */
     static void checkId(long id, Client caller) {
-        if (caller.usesGateway() && id < Clients.MIN_GATEWAY_ID) {
+        if (caller.gateway().isInUse() && id < Clients.MIN_GATEWAY_ID) {
             throw new CommandException(
                     "ERR Several nodes can have a client with this id. Name the address of the client, or ask its node");
         }
@@ -126,7 +127,7 @@ final class ClientFilter {
 
     /** The client of a gateway neither sees nor closes the links between nodes. */
     private static boolean isVisible(Client client, Client caller) {
-        return !caller.usesGateway() || !client.connection().isFromNode();
+        return !caller.gateway().isInUse() || !client.connection().isFromNode();
     }
 
     /** The condition of an option without its "not-". */
@@ -137,17 +138,20 @@ final class ClientFilter {
             case "addr" -> has(text, client -> client.connection().remoteAddress());
             case "laddr" -> has(text, client -> client.connection().localAddress());
             case "ip" -> has(text, ClientFilter::ip);
-            case "name" -> has(text, Client::name);
-            case "lib-name" -> has(text, Client::libraryName);
-            case "lib-ver" -> has(text, Client::libraryVersion);
+            case "name" -> has(text, client -> client.names().name());
+            case "lib-name" -> has(text, client -> client.names().libraryName());
+            case "lib-ver" -> has(text, client -> client.names().libraryVersion());
             case "user" -> isUser(text, users);
             case "db" ->
                 isInDatabase(
                         option.toUpperCase(Locale.ROOT), value, call.databases().count());
             case "maxage" -> isSecondsAgo(option, value, call.nowMs(), Client::connectedAtMs);
-            case "idle" -> isSecondsAgo(option, value, call.nowMs(), Client::lastRequestMs);
+            case "idle" ->
+                isSecondsAgo(
+                        option, value, call.nowMs(), client -> client.request().lastRequestMs());
             case "flags" -> hasLetters(option, text, FLAGS, ClientLine::flags);
-            case "capa" -> hasLetters(option, text, "r", client -> client.followsRedirects() ? "r" : "");
+            case "capa" ->
+                hasLetters(option, text, "r", client -> client.options().followsRedirects() ? "r" : "");
             default -> throw CommandException.syntax();
         };
     }
@@ -166,7 +170,7 @@ final class ClientFilter {
         if (user == null) {
             throw new CommandException("ERR No such user '" + name + "'");
         }
-        return client -> client.account() == user && !client.isShared();
+        return client -> client.login().account() == user && !client.gateway().isSharedLink();
     }
 
     private static Predicate<Client> isInDatabase(String option, byte[] value, int databases) {
@@ -174,7 +178,8 @@ final class ClientFilter {
         if (number < 0 || number >= databases) {
             throw new CommandException("ERR " + option + " number should be between 0 and " + (databases - 1));
         }
-        return client -> client.database() == number && !client.isShared();
+        return client ->
+                client.options().database() == number && !client.gateway().isSharedLink();
     }
 
     private static Predicate<Client> isSecondsAgo(
@@ -230,6 +235,6 @@ final class ClientFilter {
                 && (ids.isEmpty() || ids.contains(client.id()))
                 && !excludedIds.contains(client.id())
                 && conditions.values().stream().allMatch(condition -> condition.test(client))
-                && !(skipsCaller && caller.actsFor(client));
+                && !(skipsCaller && caller.origin().is(client));
     }
 }

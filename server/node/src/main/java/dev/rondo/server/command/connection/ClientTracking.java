@@ -1,8 +1,8 @@
 package dev.rondo.server.command.connection;
 
 import dev.rondo.server.client.Client;
-import dev.rondo.server.client.ClientCache;
 import dev.rondo.server.client.Clients;
+import dev.rondo.server.client.session.Tracking;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the client's event loop, apart from the methods of {@link KeyTracker}, {@link #tell} and the getters.
  */
-final class ClientTracking implements ClientCache, KeyTracker {
+final class ClientTracking implements Tracking, KeyTracker {
     /** About what a tracked prefix takes besides its bytes. */
     private static final int PREFIX_BYTES = 400;
 
@@ -38,7 +38,7 @@ final class ClientTracking implements ClientCache, KeyTracker {
     private volatile @Nullable TrackingOptions options;
     private volatile boolean redirectionBroken;
     private boolean cachingGiven;
-    private long prefixBytes;
+    private volatile long prefixBytes;
     /**
      * Keys that the client itself changed in the current request; a null element means all keys. Used by the thread
      * that runs the client's command.
@@ -54,7 +54,7 @@ final class ClientTracking implements ClientCache, KeyTracker {
 
     /** The tracking state of a client; null if the client has never switched tracking on. */
     static @Nullable ClientTracking of(Client client) {
-        return (ClientTracking) client.cache();
+        return client.tracking() instanceof ClientTracking own ? own : null;
     }
 
     /** The tracking options; null while tracking is off. */
@@ -97,8 +97,13 @@ final class ClientTracking implements ClientCache, KeyTracker {
         prefixBytes = bytes;
         Client self = client;
         if (self != null) {
-            self.prefixBytes(bytes);
+            self.stateResized();
         }
+    }
+
+    @Override
+    public long bytes() {
+        return prefixBytes;
     }
 
     @Override
@@ -196,10 +201,10 @@ final class ClientTracking implements ClientCache, KeyTracker {
         if (target == null) {
             return;
         }
-        if (target.isResp3()) {
-            target.push(message.bytes(true), () -> true);
-        } else if (target != self && target.isSubscribed()) {
-            target.push(message.bytes(false), target::isSubscribed);
+        if (target.options().isResp3()) {
+            target.connection().push(message.bytes(true), () -> true);
+        } else if (target != self && target.subscriptions().isSubscribed()) {
+            target.connection().push(message.bytes(false), target.subscriptions()::isSubscribed);
         }
     }
 
@@ -213,8 +218,8 @@ final class ClientTracking implements ClientCache, KeyTracker {
         Client target = redirect == 0 ? self : clients.find(redirect);
         if (target == null) {
             redirectionBroken = true;
-            if (self.isResp3()) {
-                self.push(brokenRedirection(redirect), () -> true);
+            if (self.options().isResp3()) {
+                self.connection().push(brokenRedirection(redirect), () -> true);
             }
         }
         return target;
@@ -234,9 +239,14 @@ final class ClientTracking implements ClientCache, KeyTracker {
      * command or transaction.
      */
     @Override
-    public void answered(Client self, ReplyWriter reply) {
+    public void answered(ReplyWriter reply) {
+        Client self = client;
+        if (self == null) {
+            return;
+        }
         TrackingOptions present = options;
-        boolean inReply = present != null && present.redirect() == 0 && self.isResp3();
+        boolean inReply =
+                present != null && present.redirect() == 0 && self.options().isResp3();
         for (byte[] key : pending) {
             Invalidation message = new Invalidation(key == null ? null : List.of(key));
             if (inReply) {
@@ -246,7 +256,7 @@ final class ClientTracking implements ClientCache, KeyTracker {
             }
         }
         pending.clear();
-        CommandSpec last = self.lastCommand();
+        CommandSpec last = self.request().lastCommand();
         if (cachingGiven
                 && !self.isInTransaction()
                 && !(last != null && last.fullName().startsWith("client|"))) {

@@ -114,7 +114,7 @@ public final class ConnectionCommands {
         }
         Client client = Client.of(call);
         ReplyWriter reply = call.reply();
-        if (client.isSubscribed() && client.protocol() == 2) {
+        if (client.subscriptions().isSubscribed() && client.options().protocol() == 2) {
             reply.array(2);
             reply.bulk("pong");
             reply.bulk(call.count() == 2 ? call.argument(1) : new byte[0]);
@@ -127,7 +127,7 @@ public final class ConnectionCommands {
 
     private void hello(Call call) {
         Client client = Client.of(call);
-        long protocol = client.protocol();
+        long protocol = client.options().protocol();
         if (call.count() > 1) {
             protocol = Arguments.toLong(
                     call.argument(1),
@@ -139,18 +139,18 @@ public final class ConnectionCommands {
             }
         }
         @Nullable String name = helloOptions(call);
-        if (!client.isAuthenticated()) {
+        if (!client.login().isAuthenticated()) {
             throw new CommandException("NOAUTH HELLO must be called with the client already authenticated, otherwise"
                     + " the HELLO <proto> AUTH <user> <pass> option can be used to authenticate the client and select"
                     + " the RESP protocol version at the same time");
         }
         if (name != null) {
-            client.name(name);
+            client.names().name(name);
         }
-        if (client.protocol() != protocol && !client.isInTransaction()) {
+        if (client.options().protocol() != protocol && !client.isInTransaction()) {
             client.connection().takePushes(call.reply()); // they are encoded for the old protocol
         }
-        client.protocol((int) protocol);
+        client.options().protocol((int) protocol);
         call.reply().resp3(protocol == NEWEST_PROTOCOL);
         describe(call.reply(), client);
     }
@@ -184,11 +184,12 @@ public final class ConnectionCommands {
         reply.bulk("version");
         reply.bulk(Version.REDIS);
         reply.bulk("proto");
-        reply.integer(client.protocol());
+        reply.integer(client.options().protocol());
         reply.bulk("id");
         reply.integer(client.id());
         reply.bulk("mode");
-        boolean seesCluster = parts.node().get().ownership().isCluster() && client.proxySession() == null;
+        boolean seesCluster =
+                parts.node().get().ownership().isCluster() && !client.gateway().isClient();
         reply.bulk(seesCluster ? "cluster" : "standalone");
         reply.bulk("role");
         reply.bulk(client.isAtReplicaPort() ? "replica" : "master");
@@ -209,19 +210,14 @@ public final class ConnectionCommands {
     private void reset(Call call) {
         Client client = Client.of(call);
         client.transaction().close();
-        client.endSubscriptions();
-        client.endCaching();
+        client.subscriptions().unsubscribeAll();
+        client.tracking().stop();
         parts.node().get().clients().hearsMoves(client, false);
-        client.endMonitoring();
+        client.subscriptions().endMonitoring();
         outputPolicy.apply(client);
-        client.database(0);
-        client.name("");
-        client.readOnly(false);
-        client.noEvict(false);
-        client.noTouch(false);
-        client.importSource(false);
-        client.replies(Client.Replies.ON);
-        client.protocol(OLDEST_PROTOCOL);
+        client.options().reset();
+        client.names().name("");
+        client.replyMode().turnOn();
         access().logOut(client);
         call.reply().resp3(false);
         call.reply().simple("RESET");

@@ -122,7 +122,7 @@ public final class PubSubCommands {
     /** As in Redis Cluster, a client sees only the subscribers of its node. The client of a gateway sees all. */
     private RemoteSubscribers remote(Call call) {
         Client client = Client.orNull(call);
-        return client != null && client.usesGateway() ? parts.broker().remote() : RemoteSubscribers.NONE;
+        return client != null && client.gateway().isInUse() ? parts.broker().remote() : RemoteSubscribers.NONE;
     }
 
     // ---- publishing ----
@@ -142,7 +142,7 @@ public final class PubSubCommands {
         if (kind == Kind.PATTERN) {
             checkPatterns(call);
         }
-        Subscriber subscriber = Client.of(call).subscriber(parts.broker());
+        Subscriber subscriber = Client.of(call).subscriptions().subscriber(parts.broker());
         ReplyWriter confirmations = confirmations(call);
         for (int i = 1; i < call.count(); i++) {
             subscriber.subscribe(kind, call.argument(i));
@@ -165,7 +165,7 @@ public final class PubSubCommands {
 
     private void unsubscribe(Call call, Kind kind) {
         Client client = Client.of(call);
-        Subscriber subscriber = client.subscriber(parts.broker());
+        Subscriber subscriber = client.subscriptions().subscriber(parts.broker());
         ReplyWriter confirmations = confirmations(call);
         if (!client.isInTransaction()) {
             // Messages published earlier come before the confirmation. No message may follow it.
@@ -186,7 +186,7 @@ public final class PubSubCommands {
 
     /** Confirmations are pushes: CLIENT REPLY OFF and SKIP do not suppress them. */
     private static ReplyWriter confirmations(Call call) {
-        if (Client.of(call).replies() == Client.Replies.ON) {
+        if (Client.of(call).replyMode().isOn()) {
             return call.reply();
         }
         ReplyWriter apart = new ReplyWriter(256);
@@ -198,10 +198,10 @@ public final class PubSubCommands {
     private void send(Call call, ReplyWriter confirmations) {
         CompletableFuture<?> announced = remote(call).whenAnnounced();
         if (!announced.isDone()) {
-            Client.of(call).awaitConfirmation(announced.thenApply(done -> ""));
+            Client.of(call).request().awaitConfirmation(announced.thenApply(done -> ""));
         }
         if (confirmations != call.reply()) {
-            Client.of(call).push(confirmations.toByteArray(), () -> true);
+            Client.of(call).connection().push(confirmations.toByteArray(), () -> true);
         }
     }
 
@@ -224,7 +224,7 @@ public final class PubSubCommands {
 
     private List<byte[]> visibleNames(Call call, Kind kind) {
         List<byte[]> own = parts.broker().names(kind);
-        if (!Client.of(call).usesGateway()) {
+        if (!Client.of(call).gateway().isInUse()) {
             return own;
         }
         Stream<byte[]> ofClients = own.stream().filter(name -> parts.broker().subscribers(kind, name) > 0);
@@ -238,7 +238,7 @@ public final class PubSubCommands {
     private void countPatterns(Call call) {
         call.reply()
                 .integer(
-                        Client.of(call).usesGateway()
+                        Client.of(call).gateway().isInUse()
                                 ? visibleNames(call, Kind.PATTERN).size()
                                 : parts.broker().count(Kind.PATTERN));
     }

@@ -64,7 +64,7 @@ final class TrackingCommands {
             check(client, options, prefixes);
             start(client, options, prefixes);
         } else if (Arguments.is(call.argument(2), "off")) {
-            client.endCaching();
+            client.tracking().stop();
         } else {
             throw CommandException.syntax();
         }
@@ -158,7 +158,7 @@ final class TrackingCommands {
         if (tracking == null) {
             tracking =
                     new ClientTracking(client, node.clients(), node.databases().tracking(), broadcast);
-            client.cache(tracking);
+            client.tracking(tracking);
         }
         tracking.start(options);
         if (options.broadcast()) {

@@ -67,7 +67,7 @@ public final class MigrateCommand {
 
     private void migrate(Call call) {
         Client client = Client.of(call);
-        Migration sent = client.takeUnfinished(Migration.class);
+        Migration sent = client.request().takeUnfinished(Migration.class);
         if (sent != null && sent.isOf(call.arguments())) {
             finish(call, sent);
         } else {
@@ -102,7 +102,7 @@ public final class MigrateCommand {
         if (!senders.offer(sending)) {
             throw new CommandException("ERR Too many clients migrate keys at this moment");
         }
-        client.unfinished(migration);
+        client.request().unfinished(migration);
         call.deferReply(); // the statistics count only the second run
         connection.suspend(() -> {
             senders.remove(sending);

@@ -1,15 +1,14 @@
 package dev.rondo.server.relay.sentinel;
 
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.client.ConnectionReceiver;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.pubsub.Broker;
-import dev.rondo.server.pubsub.Receiver;
 import dev.rondo.server.pubsub.Subscriber;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The state of one client of the sentinel port. Only its event loop changes it. */
-final class SentinelClient implements Receiver {
+final class SentinelClient implements ConnectionReceiver {
     final long id;
     final Connection connection;
     final Subscriber subscriber;
@@ -38,23 +37,8 @@ final class SentinelClient implements Receiver {
     }
 
     @Override
-    public void push(byte[] message, BooleanSupplier isWanted) {
-        connection.push(message, isWanted);
-    }
-
-    @Override
-    public boolean isConnected() {
-        return connection.isServed();
-    }
-
-    @Override
-    public void disconnect(String reason) {
-        connection.closeForProtocolError(reason);
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        connection.execute(task);
+    public Connection connection() {
+        return connection;
     }
 
     @Override

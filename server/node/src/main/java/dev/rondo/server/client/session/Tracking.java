@@ -1,28 +1,40 @@
-package dev.rondo.server.client;
+package dev.rondo.server.client.session;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.resp.ReplyWriter;
 
 /** The state of client-side caching (CLIENT TRACKING) for one client. */
-public interface ClientCache {
+public interface Tracking {
+    /** For a client that has never switched tracking on. */
+    Tracking NONE = new Tracking() {};
+
     /** Records the keys of a command that reads. Called after the command, while its slots are still locked. */
-    void remember(Call call);
+    default void remember(Call call) {}
 
     /**
      * Called when {@code reply} contains the answer to the client's request. May append invalidation messages for keys
      * that the request has changed.
      */
-    void answered(Client self, ReplyWriter reply);
+    default void answered(ReplyWriter reply) {}
 
     /** Disables client-side caching. */
-    void stop();
+    default void stop() {}
 
     /** Called when the client is gone. */
-    void close();
+    default void close() {}
 
     /** The id of the client that receives the invalidation messages: 0 for this client, -1 for none. */
-    long redirection();
+    default long redirection() {
+        return -1;
+    }
 
     /** The flags that CLIENT LIST shows for client-side caching. */
-    String flags();
+    default String flags() {
+        return "";
+    }
+
+    /** The memory of the tracked prefixes. Any thread may call it. */
+    default long bytes() {
+        return 0;
+    }
 }

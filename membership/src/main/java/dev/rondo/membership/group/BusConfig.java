@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  * @param heartbeatTimeoutMs time after which a silent (hung) node counts as dead; a killed one is noticed at once
  * @param reportTimeoutMs how long the coordinator waits for the reports of all members before it plans without the
  *     missing ones
- * @param diskPatienceMs how long a slot that nobody serves waits for nodes that are away and may have its newest data
+ * @param diskWaitMs how long a slot that nobody serves waits for nodes that are away and may have its newest data
  *     on disk; 0 if nodes keep nothing on disk
  */
 public record BusConfig(
@@ -51,7 +51,7 @@ public record BusConfig(
         int joinTimeoutMs,
         int heartbeatTimeoutMs,
         int reportTimeoutMs,
-        long diskPatienceMs) {
+        long diskWaitMs) {
 
     /** Offset of the transport's port from the bus port. */
     public static final int TRANSPORT_PORT_OFFSET = 100;
@@ -120,8 +120,8 @@ public record BusConfig(
     }
 
     /** The same with another time for which slots wait for nodes with data on disk. */
-    public BusConfig withDiskPatience(long ms) {
-        return with(draft -> draft.diskPatienceMs = ms);
+    public BusConfig withDiskWait(long ms) {
+        return with(draft -> draft.diskWaitMs = ms);
     }
 
     /** The same with another number of replicas. */
@@ -171,12 +171,12 @@ public record BusConfig(
      * The configuration of the planner in a cluster with these settings.
      *
      * @param complete whether every member has reported
-     * @param isPatient whether slots without a primary wait for nodes with data on disk
+     * @param waitsForDisks whether slots without a primary wait for nodes with data on disk
      */
     TablePlanner.Config planning(
             ClusterSettings settings,
             boolean complete,
-            boolean isPatient,
+            boolean waitsForDisks,
             Set<NodeId> withdrawn,
             MemberStates states,
             boolean isCalm) {
@@ -188,7 +188,7 @@ public record BusConfig(
                 reset ? LostSlotPolicy.RESET : LostSlotPolicy.WAIT,
                 settings.number(ClusterSettings.MOVING_SLOTS, maxMovingSlots),
                 complete,
-                isPatient,
+                waitsForDisks,
                 withdrawn,
                 states,
                 settings.waitsForReplicas(),
@@ -210,7 +210,7 @@ public record BusConfig(
                 draft.joinTimeoutMs,
                 draft.heartbeatTimeoutMs,
                 draft.reportTimeoutMs,
-                draft.diskPatienceMs);
+                draft.diskWaitMs);
     }
 
     /** A mutable copy of the values that {@code with...} methods change. */
@@ -225,7 +225,7 @@ public record BusConfig(
         int joinTimeoutMs;
         int heartbeatTimeoutMs;
         int reportTimeoutMs;
-        long diskPatienceMs;
+        long diskWaitMs;
 
         Draft(BusConfig from) {
             security = from.security;
@@ -237,7 +237,7 @@ public record BusConfig(
             joinTimeoutMs = from.joinTimeoutMs;
             heartbeatTimeoutMs = from.heartbeatTimeoutMs;
             reportTimeoutMs = from.reportTimeoutMs;
-            diskPatienceMs = from.diskPatienceMs;
+            diskWaitMs = from.diskWaitMs;
         }
     }
 }

@@ -61,7 +61,7 @@ final class ClusterBootstrap {
 
     private final Address self;
     private final int seeds;
-    private final int patience;
+    private final int waitRounds;
     private final Predicate<PhysicalAddress> takesConnections;
     private final Map<PhysicalAddress, Sign> met = new HashMap<>();
     private final Map<PhysicalAddress, Integer> lastConnectedRounds = new HashMap<>();
@@ -71,13 +71,13 @@ final class ClusterBootstrap {
      * Starts with no nodes met.
      *
      * @param seeds number of other nodes that this one knows of
-     * @param patience number of rounds to wait for nodes that accept no connections
+     * @param waitRounds number of rounds to wait for nodes that accept no connections
      * @param takesConnections tells whether this node is connected to a bus address
      */
-    ClusterBootstrap(Address self, int seeds, int patience, Predicate<PhysicalAddress> takesConnections) {
+    ClusterBootstrap(Address self, int seeds, int waitRounds, Predicate<PhysicalAddress> takesConnections) {
         this.self = self;
         this.seeds = seeds;
-        this.patience = patience;
+        this.waitRounds = waitRounds;
         this.takesConnections = takesConnections;
     }
 
@@ -96,7 +96,7 @@ final class ClusterBootstrap {
             int silentFor = round - each.getValue().round;
             return silentFor > (isConnected(each.getKey()) ? MAX_ROUNDS : LOST_ROUNDS);
         });
-        boolean isSomebodyMissing = round < patience && met.size() < seeds;
+        boolean isSomebodyMissing = round < waitRounds && met.size() < seeds;
         List<PhysicalAddress> connected =
                 places.stream().filter(this::isConnected).toList();
         boolean isSomebodySilent = round < MAX_ROUNDS && !met.keySet().containsAll(connected);

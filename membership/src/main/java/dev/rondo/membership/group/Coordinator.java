@@ -47,7 +47,7 @@ final class Coordinator {
     /** How long the view must be unchanged before a new cluster assigns its slots without one of its seeds. */
     private static final long BIRTH_QUIET_NS = 300_000_000;
     /** The same while other nodes are known to be starting and have not joined yet. */
-    private static final long BIRTH_PATIENCE_NS = 5_000_000_000L;
+    private static final long BOOTSTRAP_WAIT_NS = 5_000_000_000L;
     /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
     /** How long the view and the memory of the members must be steady before slots move to balance bytes. */
@@ -83,7 +83,7 @@ final class Coordinator {
 
     private final BusConfig config;
     private final long reportTimeoutNs;
-    private final long diskPatienceNs;
+    private final long diskWaitNs;
     private final int seeds;
     private final RandomGenerator random;
     private final LongSupplier wallClockMs;
@@ -119,7 +119,7 @@ final class Coordinator {
     Coordinator(BusConfig config, SlotTable known, RandomGenerator random, LongSupplier wallClockMs) {
         this.config = config;
         this.reportTimeoutNs = config.reportTimeoutMs() * NS_PER_MS;
-        this.diskPatienceNs = config.diskPatienceMs() * NS_PER_MS;
+        this.diskWaitNs = config.diskWaitMs() * NS_PER_MS;
         this.seeds = BusStack.others(config).size();
         this.random = random;
         this.wallClockMs = wallClockMs;
@@ -274,12 +274,12 @@ final class Coordinator {
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList()));
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
-        boolean isPatient = nowNs - viewNs < diskPatienceNs;
-        SlotTable plan = plan(admitted, settings, isPatient, nowNs);
+        boolean waitsForDisks = nowNs - viewNs < diskWaitNs;
+        SlotTable plan = plan(admitted, settings, waitsForDisks, nowNs);
         long epoch = epochs.next(viewId, plan, settings.waitsForReplicas() && answered.size() <= 1);
         SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epoch)
                 .with(settings);
-        noteAwaiting(isPatient, next);
+        noteAwaiting(waitsForDisks, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
         boolean news = someBehind || next.isNewsAfter(newest) || !settings.equals(newest.settings());
         planned = true;
@@ -294,7 +294,7 @@ final class Coordinator {
         return new Step(step.ask, step.remind, null, refuse, step.waitNs);
     }
 
-    private SlotTable plan(List<SlotReport> admitted, ClusterSettings settings, boolean isPatient, long nowNs) {
+    private SlotTable plan(List<SlotReport> admitted, ClusterSettings settings, boolean waitsForDisks, long nowNs) {
         SlotTable base = FailoverPolicy.base(newest, shared, admitted);
         MemberStates states = AwayPolicy.next(base, admitted, settings.awayTimeoutMs(), wallClockMs.getAsLong());
         if (settings.isRaft()) {
@@ -306,7 +306,7 @@ final class Coordinator {
         awaitsCalm =
                 !isCalm && admitted.stream().anyMatch(report -> report.memory().isKnown());
         return TablePlanner.plan(
-                0, base, admitted, config.planning(settings, complete, isPatient, withdrawn, states, isCalm));
+                0, base, admitted, config.planning(settings, complete, waitsForDisks, withdrawn, states, isCalm));
     }
 
     private void logAbsences(SlotTable next) {
@@ -330,14 +330,14 @@ final class Coordinator {
 
     /** Logs why this node waits alone, but not while others may just be starting. Returns the time until it does. */
     private long explainWait(long nowNs) {
-        long dueInNs = viewNs + Math.min(BIRTH_PATIENCE_NS, diskPatienceNs / 2) - nowNs;
+        long dueInNs = viewNs + Math.min(BOOTSTRAP_WAIT_NS, diskWaitNs / 2) - nowNs;
         mustExplainWait &= mayLackData();
         if (mustExplainWait && dueInNs <= 0) {
             mustExplainWait = false;
             LOG.warn(
                     "No node named in join answers. These may have data on disk, so this node waits up to {} s"
                             + " (restart-timeout) before it begins a new cluster",
-                    diskPatienceNs / NS_PER_S);
+                    diskWaitNs / NS_PER_S);
         }
         return mustExplainWait ? dueInNs : Long.MAX_VALUE;
     }
@@ -382,14 +382,13 @@ final class Coordinator {
         boolean unborn = newest.epoch() == 0 || isRevival();
         if (!complete) {
             // By the table of a node that was alone, that node would win the slots of all silent members.
-            long patienceNs =
-                    unborn || newest.members().size() == 1 ? SILENT_ROUNDS * reportTimeoutNs : reportTimeoutNs;
+            long waitNs = unborn || newest.members().size() == 1 ? SILENT_ROUNDS * reportTimeoutNs : reportTimeoutNs;
             long nextAskNs = lastAskNs + reportTimeoutNs - nowNs;
             if (FailoverPolicy.needsAllReports(newest, lastReports())) {
                 return Math.max(1, nextAskNs);
             }
-            if (inViewNs < patienceNs) {
-                return Math.max(1, Math.min(patienceNs - inViewNs, nextAskNs));
+            if (inViewNs < waitNs) {
+                return Math.max(1, Math.min(waitNs - inViewNs, nextAskNs));
             }
         }
         if (unborn && inViewNs < birthNs()) {
@@ -405,7 +404,7 @@ final class Coordinator {
     private long idleNs(boolean complete, long nowNs) {
         long idleNs = complete ? Long.MAX_VALUE : reportTimeoutNs;
         if (isAwaiting) {
-            idleNs = Math.min(idleNs, viewNs + diskPatienceNs - nowNs);
+            idleNs = Math.min(idleNs, viewNs + diskWaitNs - nowNs);
         }
         if (awaitsCalm) {
             idleNs = Math.min(idleNs, calmAtNs - nowNs);
@@ -425,23 +424,23 @@ final class Coordinator {
                         .allMatch(each -> each.report.slotInventory().primary().isEmpty());
     }
 
-    private void noteAwaiting(boolean isPatient, SlotTable next) {
+    private void noteAwaiting(boolean waitsForDisks, SlotTable next) {
         Map<LastOwners, BitSet> lost = next.lost();
-        if (isPatient && !isAwaiting && !lost.isEmpty()) {
+        if (waitsForDisks && !isAwaiting && !lost.isEmpty()) {
             LOG.warn(
                     "{} slots have no primary. They wait up to {} s for nodes that may have their newest data on disk:"
                             + " {}",
                     slotsOf(lost),
-                    diskPatienceNs / NS_PER_S,
+                    diskWaitNs / NS_PER_S,
                     away(lost));
-        } else if (isAwaiting && !isPatient) {
+        } else if (isAwaiting && !waitsForDisks) {
             LOG.warn(
                     "These nodes have not returned in time: {}. Their slots are served from the newest copies that are"
                             + " there; lost-slots decides about those without any. Copies of earlier owners are served"
                             + " only after away-timeout",
                     away(newest.lost()));
         }
-        isAwaiting = isPatient && !lost.isEmpty();
+        isAwaiting = waitsForDisks && !lost.isEmpty();
     }
 
     private static int slotsOf(Map<LastOwners, BitSet> lost) {
@@ -461,17 +460,17 @@ final class Coordinator {
      */
     private long birthNs() {
         if (mayLackData()) {
-            return diskPatienceNs;
+            return diskWaitNs;
         }
         if (awaited > 0) {
-            return BIRTH_PATIENCE_NS;
+            return BOOTSTRAP_WAIT_NS;
         }
         return view.size() <= seeds ? BIRTH_QUIET_NS : 0;
     }
 
     /** Whether this node has an empty folder and is alone, while the nodes that it knows of may have data on disk. */
     private boolean mayLackData() {
-        return diskPatienceNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
+        return diskWaitNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
     }
 
     /** The reports to plan with: one for each node, and none of members that must be refused. */

@@ -38,12 +38,12 @@ final class MembershipStatus {
     /** Interval between questions after this node knows that it was replaced. */
     private static final long ASK_SLOWLY_NS = 500_000_000;
     /** How long to wait for the arbiter before the answers of other nodes count. */
-    private static final long ARBITER_PATIENCE_NS = 300_000_000;
+    private static final long ARBITER_WAIT_NS = 300_000_000;
     /** How long to wait for answers before an unasked notice counts. */
-    private static final long WORD_PATIENCE_NS = 500_000_000;
+    private static final long NOTICE_WAIT_NS = 500_000_000;
 
     /** Notices without a newer table delay {@link Decision#ALONE} by at most this many times {@link #aloneNs}. */
-    private static final int MAX_WORDS = 4;
+    private static final int MAX_NOTICES = 4;
 
     enum State {
         /** Nothing contradicts the view. */
@@ -103,8 +103,8 @@ final class MembershipStatus {
     private long askedAtNs;
     private long heardAtNs;
     private long epochBefore;
-    private long wordEpoch;
-    private long wordAtNs;
+    private long noticeEpoch;
+    private long noticeAtNs;
 
     /**
      * If all other nodes are silent for {@code aloneNs}, they count as absent. This must be longer than failure
@@ -137,8 +137,8 @@ final class MembershipStatus {
         state = State.DOUBTED;
         beganNs = nowNs;
         sinceNs = nowNs;
-        wordEpoch = 0;
-        wordAtNs = nowNs;
+        noticeEpoch = 0;
+        noticeAtNs = nowNs;
         askedAtNs = nowNs - ASK_INTERVAL_NS;
     }
 
@@ -148,7 +148,7 @@ final class MembershipStatus {
     void stoodStill(long missedNs) {
         sinceNs += missedNs;
         heardAtNs += missedNs;
-        wordAtNs += missedNs;
+        noticeAtNs += missedNs;
     }
 
     /**
@@ -162,8 +162,8 @@ final class MembershipStatus {
         if (state == State.SURE || !asked.contains(from)) {
             return false;
         }
-        wordEpoch = Math.max(wordEpoch, epochWithout);
-        wordAtNs = nowNs;
+        noticeEpoch = Math.max(noticeEpoch, epochWithout);
+        noticeAtNs = nowNs;
         heardAtNs = nowNs;
         return true;
     }
@@ -199,7 +199,7 @@ final class MembershipStatus {
         asked.addAll(others);
         if (state == State.DOUBTED) {
             Answer replacement = replacement(epoch);
-            if (replacement != null || isReplacedByWord(epoch, nowNs)) {
+            if (replacement != null || isReplacedByNotice(epoch, nowNs)) {
                 return replaced(replacement == null ? nowNs : replacement.askedAtNs, nowNs);
             }
         }
@@ -238,8 +238,8 @@ final class MembershipStatus {
             return heardAtNs;
         }
         // The coordinator of the other nodes will make a table soon. But this node does not wait for it forever.
-        boolean waits = !isCountedOn() && wordAtNs - sinceNs < MAX_WORDS * aloneNs;
-        return waits ? wordAtNs : sinceNs;
+        boolean waits = !isCountedOn() && noticeAtNs - sinceNs < MAX_NOTICES * aloneNs;
+        return waits ? noticeAtNs : sinceNs;
     }
 
     /** Whether a node that hears this one has it in its view. */
@@ -247,8 +247,8 @@ final class MembershipStatus {
         return answers.values().stream().anyMatch(Answer::member);
     }
 
-    private boolean isReplacedByWord(long epoch, long nowNs) {
-        return wordEpoch > epochBefore && wordEpoch >= epoch && !isCountedOn() && nowNs - sinceNs >= WORD_PATIENCE_NS;
+    private boolean isReplacedByNotice(long epoch, long nowNs) {
+        return noticeEpoch > epochBefore && noticeEpoch >= epoch && !isCountedOn() && nowNs - sinceNs >= NOTICE_WAIT_NS;
     }
 
     /** The answer of a node that has excluded this one, if this node has already adopted its table; otherwise null. */
@@ -265,10 +265,10 @@ final class MembershipStatus {
         if (arbiter != null) {
             return arbiter.member && arbiter.epoch <= epoch ? arbiter : null;
         }
-        boolean patient = nowNs - sinceNs < ARBITER_PATIENCE_NS;
+        boolean mayWait = nowNs - sinceNs < ARBITER_WAIT_NS;
         boolean most = 2 * (answers.size() + 1) > asked.size() + 1;
         boolean allIn = answers.values().stream().allMatch(answer -> answer.member && answer.epoch <= epoch);
-        return patient || !most || !allIn
+        return mayWait || !most || !allIn
                 ? null
                 : answers.values().stream()
                         .min((a, b) -> Long.signum(a.askedAtNs - b.askedAtNs))

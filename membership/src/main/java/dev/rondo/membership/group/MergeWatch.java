@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class MergeWatch {
 
     /** How long the other side must be heard before this node rejoins. A merge takes 1 to 5 s. */
-    static final long PATIENCE_NS = 20_000_000_000L;
+    static final long TIMEOUT_NS = 20_000_000_000L;
     /** Maximum of that time. It doubles with each attempt, because rejoining helps at once or not at all. */
-    static final long MAX_PATIENCE_NS = 16 * PATIENCE_NS;
+    static final long MAX_TIMEOUT_NS = 16 * TIMEOUT_NS;
     /** Time without a message after which the other side counts as not heard. */
     private static final long SILENCE_NS = 2_500_000_000L;
 
@@ -28,7 +28,7 @@ final class MergeWatch {
     private int otherSize;
     private long sinceNs;
     private long heardNs;
-    private long patienceNs = PATIENCE_NS;
+    private long timeoutNs = TIMEOUT_NS;
     /** When each node last answered that this one is no member, since the last change of the view. */
     private final Map<Identity, Long> deniedNs = new HashMap<>();
 
@@ -60,7 +60,7 @@ final class MergeWatch {
         deniedNs.clear();
         if (other != null && after.contains(other) && !before.contains(other)) {
             other = null;
-            patienceNs = PATIENCE_NS;
+            timeoutNs = TIMEOUT_NS;
         }
     }
 
@@ -77,15 +77,15 @@ final class MergeWatch {
         boolean isViewOutdated = view.contains(from) && atNs != null && nowNs - atNs <= SILENCE_NS;
         if (view.contains(from) && !isViewOutdated) {
             other = null;
-            patienceNs = PATIENCE_NS;
+            timeoutNs = TIMEOUT_NS;
             return null;
         }
         boolean heard = nowNs - heardNs <= SILENCE_NS;
-        if (!heard || nowNs - sinceNs < patienceNs || !isViewOutdated && !isSmaller(view, from)) {
+        if (!heard || nowNs - sinceNs < timeoutNs || !isViewOutdated && !isSmaller(view, from)) {
             return null;
         }
         sinceNs = nowNs;
-        patienceNs = Math.min(2 * patienceNs, MAX_PATIENCE_NS);
+        timeoutNs = Math.min(2 * timeoutNs, MAX_TIMEOUT_NS);
         return from;
     }
 

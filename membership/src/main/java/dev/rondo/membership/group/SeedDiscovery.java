@@ -66,7 +66,7 @@ public final class SeedDiscovery extends TCPPING {
             + " client port plus 10000 unless cluster-port is set";
 
     private List<String> seeds = List.of();
-    private int patience;
+    private int waitRounds;
     private volatile boolean isSearching;
     /** Nodes of other clusters that have refused this one since the last round of a search. */
     private final Map<PhysicalAddress, Contact> strangers = new ConcurrentHashMap<>();
@@ -95,11 +95,11 @@ public final class SeedDiscovery extends TCPPING {
      * Sets the nodes to look for.
      *
      * @param others the seeds without this node itself
-     * @param patienceMs how long to wait for nodes that accept no connections
+     * @param waitMs how long to wait for nodes that accept no connections
      */
-    void look(List<String> others, int patienceMs) {
+    void look(List<String> others, int waitMs) {
         seeds = others;
-        patience = Math.max(1, patienceMs / ROUND_MS);
+        waitRounds = Math.max(1, waitMs / ROUND_MS);
     }
 
     @Override
@@ -150,7 +150,7 @@ public final class SeedDiscovery extends TCPPING {
             return thisNodeLeads();
         }
         BusSocketFactory sockets = (BusSocketFactory) getSocketFactory();
-        ClusterBootstrap arrivals = new ClusterBootstrap(local_addr, known, patience, sockets::reaches);
+        ClusterBootstrap arrivals = new ClusterBootstrap(local_addr, known, waitRounds, sockets::reaches);
         isSearching = true;
         try {
             return search(arrivals, places, members, async);

@@ -52,7 +52,7 @@ public final class TablePlanner {
      * @param maxMovingSlots maximum number of slots that move for balance at a time
      * @param isComplete whether all members have reported; until then a member may have an unknown replica, and nothing
      *     weaker replaces it
-     * @param isPatient whether a slot that nobody serves waits for its last owners that are away; they may have its
+     * @param waitsForDisks whether a slot that nobody serves waits for its last owners that are away; they may have its
      *     newest data on disk
      * @param withdrawn nodes that are stuck and still have their data; only a replica in sync replaces it
      * @param states the nodes that are stopping, unfit or away, from {@link AwayPolicy}
@@ -64,15 +64,24 @@ public final class TablePlanner {
             LostSlotPolicy lostSlots,
             int maxMovingSlots,
             boolean isComplete,
-            boolean isPatient,
+            boolean waitsForDisks,
             Set<NodeId> withdrawn,
             MemberStates states,
             boolean needsReplica,
             boolean isCalm) {
         /** The goals while no node has withdrawn or is expected back. */
         public Config(
-                int replicas, LostSlotPolicy lostSlots, int maxMovingSlots, boolean isComplete, boolean isPatient) {
-            this(replicas, lostSlots, maxMovingSlots, isComplete, isPatient, Set.of(), MemberStates.NONE, false, false);
+                int replicas, LostSlotPolicy lostSlots, int maxMovingSlots, boolean isComplete, boolean waitsForDisks) {
+            this(
+                    replicas,
+                    lostSlots,
+                    maxMovingSlots,
+                    isComplete,
+                    waitsForDisks,
+                    Set.of(),
+                    MemberStates.NONE,
+                    false,
+                    false);
         }
 
         /** The goals for a plan with the reports of all members. */
@@ -87,7 +96,7 @@ public final class TablePlanner {
                     lostSlots,
                     maxMovingSlots,
                     isComplete,
-                    isPatient,
+                    waitsForDisks,
                     withdrawn,
                     states,
                     needsReplica,
@@ -129,7 +138,7 @@ public final class TablePlanner {
                 reports,
                 config.lostSlots,
                 config.isComplete,
-                config.isPatient,
+                config.waitsForDisks,
                 config.withdrawn,
                 config.states);
         this.moves = new MoveRules(newest, failoverPolicy);

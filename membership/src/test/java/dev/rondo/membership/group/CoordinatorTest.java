@@ -375,7 +375,7 @@ class CoordinatorTest extends CoordinatorFixture {
 
     @Test
     void aNodeWithAnEmptyFolderWaitsForTheNodesThatItKnowsOf() {
-        BusConfig config = alone().withSeeds(List.of("127.0.0.1:17002")).withDiskPatience(60_000);
+        BusConfig config = alone().withSeeds(List.of("127.0.0.1:17002")).withDiskWait(60_000);
         Coordinator coordinator = coordinator(config, SlotTable.NONE);
         coordinator.lead(1, List.of(Identity.of(a)), 0);
         answer(coordinator, a, SlotTable.NONE, 0);
@@ -515,7 +515,7 @@ class CoordinatorTest extends CoordinatorFixture {
         SlotTable kept = common;
         for (int start = 0; start < 10; start++) {
             Member again = new Member(a.id(), 100 + start, a.host(), a.port(), a.busPort(), a.zone(), a.weight());
-            Coordinator waits = coordinator(alone().withDiskPatience(60_000), kept);
+            Coordinator waits = coordinator(alone().withDiskWait(60_000), kept);
             waits.lead(1, List.of(Identity.of(again)), 0);
             answerFromDisk(waits, again, kept);
             kept = published(waits.step(0));

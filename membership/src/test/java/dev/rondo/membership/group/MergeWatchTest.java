@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class MergeWatchTest {
 
     private static final long HALF_SECOND_NS = 500_000_000;
-    private static final long PATIENCE_WORDS = MergeWatch.PATIENCE_NS / HALF_SECOND_NS;
+    private static final long PATIENCE_WORDS = MergeWatch.TIMEOUT_NS / HALF_SECOND_NS;
 
     private final List<Identity> incarnations = Samples.members(3).stream()
             .sorted((a, b) -> a.id().compareTo(b.id()))

@@ -50,7 +50,10 @@ class WaitingForScriptsTest {
         node.close();
     }
 
-    /** Starts a script that its event loop takes for a short one, so that it leaves the loop and no lane is busy. */
+    /**
+     * Starts a script that its event loop takes for a short one, so that it leaves the loop and no script thread is
+     * busy.
+     */
     private WireClient moved() {
         WireClient client = node.connect();
         for (int i = 0; i < 3; i++) {

@@ -65,7 +65,8 @@ class ReplicaScriptsIT {
                 RespConnection other = cluster.replicaOf("n").connect()) {
             replica.command("READONLY");
             other.command("READONLY");
-            // A new script frees its slot once before it begins, to go to another lane. The write must not come then.
+            // A new script frees its slot once before it begins, to go to another script thread. The write must not
+            // come then.
             assertEquals(Reply.bulk("changed"), replica.command("EVAL_RO", AWAITS_CHANGE, "1", "n", "once"));
             send(replica, "EVAL_RO", AWAITS_CHANGE, "1", "n");
             Awaitility.await().until(() -> other.command("GET", "n").isError()); // BUSY

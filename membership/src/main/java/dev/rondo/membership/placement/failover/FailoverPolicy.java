@@ -115,7 +115,7 @@ public final class FailoverPolicy {
     private final SlotTable newest;
     private final LostSlotPolicy lostSlots;
     private final boolean isComplete;
-    private final boolean isPatient;
+    private final boolean waitsForDisks;
     private final Set<NodeId> withdrawn;
     private final MemberStates states;
     private final List<SlotReport> reports;
@@ -138,15 +138,15 @@ public final class FailoverPolicy {
      * @param lostSlots what to do with slots that nobody holds
      * @param isComplete whether all members have reported; until then a member may have an unknown replica, and nothing
      *     weaker replaces it
-     * @param isPatient whether a slot that nobody serves waits for its last owners that are away
+     * @param waitsForDisks whether a slot that nobody serves waits for its last owners that are away
      */
     public FailoverPolicy(
             SlotTable newest,
             Collection<SlotReport> reports,
             LostSlotPolicy lostSlots,
             boolean isComplete,
-            boolean isPatient) {
-        this(newest, reports, lostSlots, isComplete, isPatient, Set.of(), MemberStates.NONE);
+            boolean waitsForDisks) {
+        this(newest, reports, lostSlots, isComplete, waitsForDisks, Set.of(), MemberStates.NONE);
     }
 
     /** As the other constructor, while some nodes have withdrawn or are away. */
@@ -155,7 +155,7 @@ public final class FailoverPolicy {
             Collection<SlotReport> reports,
             LostSlotPolicy lostSlots,
             boolean isComplete,
-            boolean isPatient,
+            boolean waitsForDisks,
             Set<NodeId> withdrawn,
             MemberStates states) {
         this.states = states;
@@ -163,7 +163,7 @@ public final class FailoverPolicy {
         this.newest = newest;
         this.lostSlots = lostSlots;
         this.isComplete = isComplete;
-        this.isPatient = isPatient;
+        this.waitsForDisks = waitsForDisks;
         this.isLoneTable = needsAllReports(newest, reports);
         this.reports = reports.stream()
                 .sorted(Comparator.comparing(report -> report.member().id()))
@@ -403,7 +403,7 @@ public final class FailoverPolicy {
         List<NodeId> lastOwners = newest.lastOwners(slot).ids();
         return lastOwners.stream()
                 .filter(id -> !indexes.containsKey(id))
-                .anyMatch(id -> isPatient || states.isExpectedBack(id) && hasOnlyEarlierData(slot, lastOwners));
+                .anyMatch(id -> waitsForDisks || states.isExpectedBack(id) && hasOnlyEarlierData(slot, lastOwners));
     }
 
     /** Whether members have the slot on disk, but it went on without all of them. */

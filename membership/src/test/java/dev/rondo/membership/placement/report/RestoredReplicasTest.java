@@ -66,9 +66,9 @@ class RestoredReplicasTest {
         reports.add(new SlotReport(restarted(member), 0, SlotTable.NONE, SlotInventory.NONE));
     }
 
-    private @Nullable NodeId primary(LostSlotPolicy lostSlots, boolean isPatient) {
+    private @Nullable NodeId primary(LostSlotPolicy lostSlots, boolean waitsForDisks) {
         TablePlanner.Config config =
-                new TablePlanner.Config(1, lostSlots, 100, true, isPatient, Set.of(), states, false, false);
+                new TablePlanner.Config(1, lostSlots, 100, true, waitsForDisks, Set.of(), states, false, false);
         newest = TablePlanner.plan(newest.epoch() + 1, newest, reports, config);
         Member primary = newest.primary(SLOT);
         return primary == null ? null : primary.id();

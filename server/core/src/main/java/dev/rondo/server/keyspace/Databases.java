@@ -139,7 +139,7 @@ public final class Databases {
     }
 
     /** Whether the keys follow a Redis server. */
-    public boolean isFollowing() {
+    public boolean isReplicaOfSource() {
         return !source.isEmpty();
     }
 
@@ -150,7 +150,7 @@ public final class Databases {
 
     /** Whether all changes come from another server. Then clients can't write, and no key expires or is evicted. */
     public boolean isReadOnly() {
-        return isReplica() || isFollowing();
+        return isReplica() || isReplicaOfSource();
     }
 
     /** The types that keys can have. */

@@ -278,7 +278,7 @@ public final class CommandTester {
         }
 
         @Override
-        public boolean isUnheard() {
+        public boolean hasNoSubscribers() {
             return false;
         }
 

@@ -54,7 +54,7 @@ public final class AccessLog {
             String client,
             long createdMs,
             long updatedMs) {
-        private boolean isOfAKindWith(Entry other) {
+        private boolean isSimilarTo(Entry other) {
             return reason == other.reason
                     && context == other.context
                     && Math.abs(updatedMs - other.updatedMs) <= SAME_WITHIN_MS
@@ -89,7 +89,7 @@ public final class AccessLog {
         Iterator<Entry> newest = entries.iterator();
         for (int i = 0; i < ENTRIES_COMPARED && newest.hasNext(); i++) {
             Entry present = newest.next();
-            if (present.isOfAKindWith(added)) {
+            if (present.isSimilarTo(added)) {
                 newest.remove();
                 entries.addFirst(present.repeated(added));
                 return;

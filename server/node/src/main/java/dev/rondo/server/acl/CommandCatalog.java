@@ -21,15 +21,15 @@ public final class CommandCatalog {
                     + "|v(add|card|dim|emb|getattr|info|ismember|links|randmember|range|rem|setattr|sim)"
                     + "|trimslots|sflush|cluster\\|syncslots|stralgo|post|host:");
 
-    private final Map<String, CommandFacts> byName = new HashMap<>();
-    private final @Nullable CommandFacts[] byId = new CommandFacts[MAX_COMMANDS];
-    private final Map<String, List<CommandFacts>> subcommands = new HashMap<>();
-    private final Map<String, List<CommandFacts>> byCategory = new HashMap<>();
+    private final Map<String, CommandMetadata> byName = new HashMap<>();
+    private final @Nullable CommandMetadata[] byId = new CommandMetadata[MAX_COMMANDS];
+    private final Map<String, List<CommandMetadata>> subcommands = new HashMap<>();
+    private final Map<String, List<CommandMetadata>> byCategory = new HashMap<>();
 
     /** {@code categories} must contain all categories, even those without commands. */
-    public CommandCatalog(Collection<String> categories, Collection<CommandFacts> commands) {
+    public CommandCatalog(Collection<String> categories, Collection<CommandMetadata> commands) {
         categories.forEach(name -> byCategory.put(name, new ArrayList<>()));
-        for (CommandFacts command : commands) {
+        for (CommandMetadata command : commands) {
             byName.put(command.name(), command);
             byId[command.id()] = command;
             command.categories()
@@ -44,7 +44,7 @@ public final class CommandCatalog {
     }
 
     /** Finds a command or subcommand by its lower-case name. Returns null if there is none. */
-    @Nullable CommandFacts find(String name) {
+    @Nullable CommandMetadata find(String name) {
         return byName.get(name);
     }
 
@@ -54,8 +54,8 @@ public final class CommandCatalog {
     }
 
     /** The command or subcommand with that id. */
-    public CommandFacts of(int id) {
-        CommandFacts command = byId[id];
+    public CommandMetadata of(int id) {
+        CommandMetadata command = byId[id];
         if (command == null) {
             throw new IllegalArgumentException("no command has the id " + id);
         }
@@ -63,12 +63,12 @@ public final class CommandCatalog {
     }
 
     /** The subcommands of a container command; empty for any other command. */
-    List<CommandFacts> subcommandsOf(CommandFacts command) {
+    List<CommandMetadata> subcommandsOf(CommandMetadata command) {
         return subcommands.getOrDefault(command.name(), List.of());
     }
 
     /** The commands in a category, by its lower-case name. Null if there is no such category. */
-    @Nullable List<CommandFacts> category(String name) {
+    @Nullable List<CommandMetadata> category(String name) {
         return byCategory.get(name);
     }
 }

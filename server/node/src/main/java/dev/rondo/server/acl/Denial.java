@@ -47,7 +47,7 @@ public record Denial(Reason reason, int at) {
     }
 
     /** The message for the user. It does not repeat the key or channel. */
-    public String sentence(User user, CommandFacts command) {
+    public String sentence(User user, CommandMetadata command) {
         return switch (reason) {
             case DATABASE -> "No permissions to access database";
             case COMMAND, AUTH, TLS_CERT ->
@@ -58,7 +58,7 @@ public record Denial(Reason reason, int at) {
     }
 
     /** The message for an administrator. It names the key or channel. */
-    public String detailedSentence(User user, CommandFacts command, byte[][] arguments) {
+    public String detailedSentence(User user, CommandMetadata command, byte[][] arguments) {
         if (reason == Reason.DATABASE) {
             return "User " + user.name() + " has no permissions to access database " + Ascii.string(arguments[at]);
         }

@@ -33,8 +33,8 @@ public final class KeyAccesses {
                 table.all().stream().map(KeyAccesses::facts).toList());
     }
 
-    private static CommandFacts facts(CommandSpec spec) {
-        return new CommandFacts(
+    private static CommandMetadata facts(CommandSpec spec) {
+        return new CommandMetadata(
                 spec.id(),
                 spec.fullName(),
                 spec.categories().stream().map(Category::redisName).collect(Collectors.toSet()),
@@ -44,7 +44,7 @@ public final class KeyAccesses {
                 DatabaseUse.of(spec));
     }
 
-    private static CommandFacts.KeyFinder finder(CommandSpec spec) {
+    private static CommandMetadata.KeyFinder finder(CommandSpec spec) {
         if (spec.hasSingleKey() && !spec.hasVariableKeyFlags()) {
             KeyAccess[] always = {access(1, spec.keySpecs().get(0).flags())};
             return arguments -> arguments.length > 1 ? always : NONE;

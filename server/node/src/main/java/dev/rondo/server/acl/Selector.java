@@ -96,11 +96,11 @@ final class Selector {
     }
 
     /** See {@link DatabaseUse#refusedAt}. */
-    int refusedDatabase(int selected, CommandFacts command, byte[][] arguments) {
+    int refusedDatabase(int selected, CommandMetadata command, byte[][] arguments) {
         return databases == null ? DatabaseUse.ALLOWED : command.databases().refusedAt(databases, selected, arguments);
     }
 
-    boolean allowsCommand(CommandFacts command, byte[][] arguments) {
+    boolean allowsCommand(CommandMetadata command, byte[][] arguments) {
         int id = command.id();
         if (allCommands || command.isFree() || (allowed[id >> 6] & 1L << id) != 0) {
             return true;

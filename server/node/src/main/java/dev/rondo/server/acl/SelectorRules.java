@@ -92,7 +92,7 @@ final class SelectorRules {
         } else if (allow && operand.indexOf('|') >= 0) {
             allowPart(operand, catalog);
         } else {
-            CommandFacts command = find(operand, catalog);
+            CommandMetadata command = find(operand, catalog);
             changeCommand(command, allow, catalog);
             note(command.name(), allow);
         }
@@ -194,8 +194,8 @@ final class SelectorRules {
         rulesByOperand.clear();
     }
 
-    private static CommandFacts find(String name, CommandCatalog catalog) throws RuleException {
-        CommandFacts command = catalog.find(name);
+    private static CommandMetadata find(String name, CommandCatalog catalog) throws RuleException {
+        CommandMetadata command = catalog.find(name);
         if (command == null) {
             throw RuleException.unknownName();
         }
@@ -203,7 +203,7 @@ final class SelectorRules {
     }
 
     private void changeCategory(String category, boolean allow, CommandCatalog catalog) throws RuleException {
-        List<CommandFacts> commands = catalog.category(category.substring(1));
+        List<CommandMetadata> commands = catalog.category(category.substring(1));
         if (commands == null) {
             throw RuleException.unknownName();
         }
@@ -212,7 +212,7 @@ final class SelectorRules {
     }
 
     /** Changes a command and its subcommands. */
-    private void changeCommand(CommandFacts command, boolean allow, CommandCatalog catalog) {
+    private void changeCommand(CommandMetadata command, boolean allow, CommandCatalog catalog) {
         change(command.id(), allow);
         firstArguments.remove(command.id());
         catalog.subcommandsOf(command).forEach(sub -> change(sub.id(), allow));
@@ -227,7 +227,7 @@ final class SelectorRules {
     private void allowPart(String operand, CommandCatalog catalog) throws RuleException {
         int bar = operand.lastIndexOf('|');
         String part = operand.substring(bar + 1);
-        CommandFacts whole = find(operand.substring(0, bar), catalog);
+        CommandMetadata whole = find(operand.substring(0, bar), catalog);
         if (whole.isSubcommand()) {
             throw new RuleException("Allowing first-arg of a subcommand is not supported");
         }

@@ -120,7 +120,7 @@ public final class User {
     }
 
     /** Returns the reason why this user may not run a request, or null if it may. */
-    public @Nullable Denial check(int database, CommandFacts command, byte[][] arguments) {
+    public @Nullable Denial check(int database, CommandMetadata command, byte[][] arguments) {
         if (unrestricted) {
             return null;
         }
@@ -136,7 +136,7 @@ public final class User {
                 worst = worst.orWorse(Denial.Reason.COMMAND, 0);
                 continue;
             }
-            CommandFacts.KeyFinder finder = command.keys();
+            CommandMetadata.KeyFinder finder = command.keys();
             if (finder != null && !selector.hasAllKeys()) {
                 keys = keys == null ? finder.find(arguments) : keys;
                 int refused = selector.refusedKey(keys, arguments);
@@ -155,12 +155,12 @@ public final class User {
     }
 
     /** Whether this user may run a request that reads further keys, which its arguments do not name. */
-    public boolean mayReadAnyKeyWith(int database, CommandFacts command, byte[][] arguments) {
+    public boolean mayReadAnyKeyWith(int database, CommandMetadata command, byte[][] arguments) {
         if (unrestricted) {
             return true;
         }
         for (Selector selector : selectors) {
-            CommandFacts.KeyFinder finder = command.keys();
+            CommandMetadata.KeyFinder finder = command.keys();
             boolean allowed = selector.mayReadAnyKey()
                     && selector.refusedDatabase(database, command, arguments) < 0
                     && selector.allowsCommand(command, arguments)

@@ -46,11 +46,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class Backup {
     /** How long a backup goes on without getting any further slot. It covers a failover. */
-    public static final Duration PATIENCE = Duration.ofSeconds(60);
+    public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final Logger log = LoggerFactory.getLogger(Backup.class);
     private static final long RETRY_MS = 500;
-    /** A stream can take longer than the patience. So many rounds with only broken streams renew it. */
+    /** A stream can take longer than the timeout. So many rounds with only broken streams renew it. */
     private static final int MAX_BROKEN_ROUNDS = 3;
 
     /** Slots of one node. {@code keys} is 0 until they are taken. */
@@ -84,13 +84,13 @@ public final class Backup {
     }
 
     /** Takes the backup, once. After a failure, it deletes its own files. */
-    public StoredBackup take(Duration patience) throws IOException, InterruptedException {
+    public StoredBackup take(Duration timeout) throws IOException, InterruptedException {
         if (!store.list(folder).isEmpty()) {
             throw new IOException(store.locate(folder) + " exists already");
         }
         Instant time = Instant.ofEpochMilli(runtime.wallMs());
         try {
-            collect(patience);
+            collect(timeout);
             BackupManifest manifest = new BackupManifest(
                     time,
                     parts.stream().sorted(Comparator.comparing(Part::file)).toList());
@@ -131,7 +131,7 @@ public final class Backup {
         }
     }
 
-    private void collect(Duration patience) throws IOException, InterruptedException {
+    private void collect(Duration timeout) throws IOException, InterruptedException {
         long advancedAtNs = runtime.nanoTime();
         int brokenRounds = 0;
         while (true) {
@@ -147,7 +147,7 @@ public final class Backup {
             }
             if (parts.size() > before || files.get() > filesBefore && ++brokenRounds <= MAX_BROKEN_ROUNDS) {
                 advancedAtNs = runtime.nanoTime();
-            } else if (runtime.nanoTime() - advancedAtNs >= patience.toNanos()) {
+            } else if (runtime.nanoTime() - advancedAtNs >= timeout.toNanos()) {
                 throw new IOException(
                         "the backup was given up without " + missing().cardinality() + " slots: " + obstacle);
             }

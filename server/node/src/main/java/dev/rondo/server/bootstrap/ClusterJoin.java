@@ -16,7 +16,7 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.Replayer;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.aof.SlotReplay;
@@ -92,7 +92,7 @@ record ClusterJoin(
     }
 
     /** Takes what a cluster node has on disk besides the keys of a snapshot. */
-    private record LoadedSlots(Replayer replayer, CommandTable commands, ScriptLanes scripts) implements SlotReplay {
+    private record LoadedSlots(Replayer replayer, CommandTable commands, Scripts scripts) implements SlotReplay {
         @Override
         public @Nullable CommandSpec specOf(byte[][] command) {
             return commands.named(command);

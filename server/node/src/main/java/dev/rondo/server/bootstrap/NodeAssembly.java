@@ -67,7 +67,7 @@ import dev.rondo.server.dispatch.Observers;
 import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.Replayer;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.group.Group;
@@ -88,9 +88,9 @@ import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.net.tls.ClientTls;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
-import dev.rondo.server.psync.Following;
 import dev.rondo.server.psync.PrimaryRole;
 import dev.rondo.server.psync.ReplicaFeed;
+import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.Replication;
@@ -145,14 +145,14 @@ final class NodeAssembly {
     private final @Nullable SafetyCheck safety; // null without a cluster
     private final @Nullable Gateway gateway;
     private final @Nullable ClusterState state; // null without a cluster
-    private final ScriptLanes scripts;
+    private final Scripts scripts;
     private final Replayer replayer;
     private final SlotHistory history = new ClusterHistory();
     private final Storage storage;
     private final SnapshotSessions snapshotSessions;
     private final BackupSchedule backups;
     private final ReplicaFeed feed;
-    private final Following following;
+    private final ReplicaOf replicaOf;
     private final PrimaryRole primaryRole;
     private final Listener listener;
     private final NodeInfo nodeInfo;
@@ -200,8 +200,7 @@ final class NodeAssembly {
         this.feed = new ReplicaFeed(config, databases, this::primaryTerm, this::replicationId);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(), this::holdBack);
         this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
-        this.scripts =
-                new ScriptLanes(runtime, this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        this.scripts = new Scripts(runtime, this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
         this.raft = cluster == null || ofRaft == null ? null : raftCluster(cluster, databases, ofRaft, rollback);
         this.group = raft == null ? null : raft.group();
 
@@ -214,8 +213,8 @@ final class NodeAssembly {
         Info info = new Info();
         ConfiguredTls tls = new ConfiguredTls(runtime);
         NodeParts parts = nodeParts(info, network, tls);
-        this.following = new Following(parts, new FollowingHost(), feed, directory.path());
-        this.primaryRole = new PrimaryRole(following, feed);
+        this.replicaOf = new ReplicaOf(parts, new ReplicaOfHost(), feed, directory.path());
+        this.primaryRole = new PrimaryRole(replicaOf, feed);
         this.groupPorts = cluster == null || group == null
                 ? null
                 : new GroupPorts(runtime, group, cluster.transport(), config, housekeeping, primaryRole);
@@ -259,15 +258,15 @@ final class NodeAssembly {
                 housekeeping,
                 slowReplies,
                 backups,
-                following,
+                replicaOf,
                 heap,
                 watchdog);
         config.whenChanged(() -> MemoryStats.measure(node())); // compares a new limit with the present use
         listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
                 && users.defaultAccount().user().needsNoPassword());
         if (!isSharded()) {
-            housekeeping.every(Following.TICK_MS, following::tick);
-            housekeeping.every(Following.TICK_MS, feed::tick);
+            housekeeping.every(ReplicaOf.TICK_MS, replicaOf::tick);
+            housekeeping.every(ReplicaOf.TICK_MS, feed::tick);
         }
         assembled.complete(null);
     }
@@ -462,7 +461,7 @@ final class NodeAssembly {
         return group == null ? nodeInfo.runId() : group.self().id().hex();
     }
 
-    private final class FollowingHost implements Following.Host {
+    private final class ReplicaOfHost implements ReplicaOf.Host {
         @Override
         public long term() {
             return storage.isLoading() ? 0 : primaryTerm();
@@ -539,7 +538,7 @@ final class NodeAssembly {
         List<CommandFamily> families = BuiltIns.families(hooks.types(), () -> config.get(Config.MAX_BULK_BYTES));
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
         commands.addAll(Commands.ofNode(parts, families));
-        commands.addAll(new ReplicaOfCommands(snapshotSessions, following, feed).commands());
+        commands.addAll(new ReplicaOfCommands(snapshotSessions, replicaOf, feed).commands());
         List<CommandSpec> ofRondo = new ArrayList<>(gateway == null ? List.of() : gateway.subcommands());
         ofRondo.add(snapshotSessions.subcommand());
         ofRondo.addAll(PieceCommands.subcommands());
@@ -589,7 +588,7 @@ final class NodeAssembly {
 
     private void connectSlots(ClusterService of, Info info) {
         Clients clients = node().clients();
-        of.announceMovesTo(clients::isAnyoneHearingMoves, clients::announceMove, clock);
+        of.announceMovesTo(clients::doesAnyoneGetMoveNotices, clients::announceMove, clock);
         of.keepClientsOfFormerSlots(() -> TimeUnit.SECONDS.toNanos(config.get(Config.FORMER_SLOTS_TIMEOUT)), broker);
         of.replication().limitFullSyncs(() -> config.get(Config.COPY_RATE));
         new ClusterInfo(

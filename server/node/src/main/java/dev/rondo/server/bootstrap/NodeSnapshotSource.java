@@ -4,7 +4,7 @@ import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.dispatch.PauseGate;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.scripting.FunctionLibrary;
 import java.util.Arrays;
@@ -20,11 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param history null without a cluster
  */
 record NodeSnapshotSource(
-        Supplier<ScriptLanes> scripts,
-        @Nullable SlotHistory history,
-        CommandStats stats,
-        Clock clock,
-        PauseGate pauseGate)
+        Supplier<Scripts> scripts, @Nullable SlotHistory history, CommandStats stats, Clock clock, PauseGate pauseGate)
         implements SnapshotSource {
     @Override
     public void pauseRequests(boolean yes) {

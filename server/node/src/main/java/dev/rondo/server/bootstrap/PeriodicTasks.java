@@ -15,7 +15,7 @@ import dev.rondo.server.dispatch.ExpiredKeys;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.PauseGate;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.keyspace.Reclaimer;
@@ -47,7 +47,7 @@ final class PeriodicTasks {
     private final @Nullable ClusterService cluster;
     private final Clock clock;
     private final PauseGate pauseGate;
-    private final ScriptLanes scripts;
+    private final Scripts scripts;
     private final Storage storage;
 
     PeriodicTasks(

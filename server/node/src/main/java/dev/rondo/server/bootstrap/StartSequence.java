@@ -16,7 +16,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.persistence.Storage;
-import dev.rondo.server.psync.Following;
+import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
@@ -161,6 +161,6 @@ final class StartSequence {
         }
         node.scripts().functions().announceTo(libraryLog);
         config.whenChanged(storage::follow);
-        Following.beginAsConfigured(config, node.databases());
+        ReplicaOf.beginAsConfigured(config, node.databases());
     }
 }

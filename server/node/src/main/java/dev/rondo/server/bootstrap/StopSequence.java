@@ -19,11 +19,11 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Node;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.persistence.Storage;
-import dev.rondo.server.psync.Following;
+import dev.rondo.server.psync.ReplicaOf;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ final class StopSequence {
     private final NodeRuntime runtime;
     private final Config config;
     private final DataDirectory directory;
-    private final ScriptLanes scripts;
+    private final Scripts scripts;
     private final Storage storage;
     private final Listener listener;
     private final @Nullable Console console; // null without a port for it
@@ -69,7 +69,7 @@ final class StopSequence {
     private final Housekeeping housekeeping;
     private final SlowReplyExecutor slowReplies;
     private final BackupSchedule backups;
-    private final Following following;
+    private final ReplicaOf replicaOf;
     private final HeapMeter heap;
     private final HeapWatch heapWatch;
     private final Watchdog watchdog;
@@ -96,7 +96,7 @@ final class StopSequence {
             Housekeeping housekeeping,
             SlowReplyExecutor slowReplies,
             BackupSchedule backups,
-            Following following,
+            ReplicaOf replicaOf,
             HeapMeter heap,
             Watchdog watchdog) {
         this.runtime = node.runtime();
@@ -114,7 +114,7 @@ final class StopSequence {
         this.housekeeping = housekeeping;
         this.slowReplies = slowReplies;
         this.backups = backups;
-        this.following = following;
+        this.replicaOf = replicaOf;
         this.heap = heap;
         this.heapWatch = new HeapWatch(runtime, node.databases().memory(), this::stopOutOfHeap);
         this.watchdog = watchdog;
@@ -340,7 +340,7 @@ final class StopSequence {
             steps.add(console::close);
         }
         steps.add(listener::close); // no client gets an answer from here on
-        steps.add(following::close);
+        steps.add(replicaOf::close);
         steps.add(slowReplies::close);
         if (state != null) {
             steps.add(state::close);

@@ -21,7 +21,7 @@ final class ClientReceiver implements ConnectionReceiver {
     }
 
     @Override
-    public boolean hearsAllNodes() {
+    public boolean getsEventsOfAllNodes() {
         return client.gateway().isClient();
     }
 

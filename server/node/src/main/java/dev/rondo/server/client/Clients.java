@@ -30,7 +30,7 @@ public final class Clients {
     private final Clock clock;
     private final Users users;
     private final ClientMemory memory;
-    private final Set<Client> moveHearers = ConcurrentHashMap.newKeySet();
+    private final Set<Client> wantingMoveNotices = ConcurrentHashMap.newKeySet();
     private final List<Consumer<Client>> whenOpened = new CopyOnWriteArrayList<>();
 
     /** New clients are the user "default" of {@code users}. */
@@ -67,7 +67,7 @@ public final class Clients {
     public void closed(Client client) {
         byId.remove(client.id());
         memory.closed(client);
-        moveHearers.remove(client);
+        wantingMoveNotices.remove(client);
     }
 
     /** Ends another client. It leaves this list at once, although its event loop closes the connection later. */
@@ -122,24 +122,24 @@ public final class Clients {
     }
 
     /** Sets whether a client is told which slots move (CLIENT MAINT_NOTIFICATIONS). */
-    public void hearsMoves(Client client, boolean yes) {
+    public void wantsMoveNotices(Client client, boolean yes) {
         if (yes) {
-            moveHearers.add(client);
+            wantingMoveNotices.add(client);
         }
         if (!yes || find(client.id()) == null) { // it may have closed while its transaction ran on another thread
-            moveHearers.remove(client);
+            wantingMoveNotices.remove(client);
         }
     }
 
     /** RESP2 has no form for these messages. */
-    private boolean isHearingMoves(Client client) {
-        return client.options().isResp3() && moveHearers.contains(client);
+    private boolean getsMoveNotices(Client client) {
+        return client.options().isResp3() && wantingMoveNotices.contains(client);
     }
 
     /** Whether any client wants messages about moving slots. */
-    public boolean isAnyoneHearingMoves() {
-        for (Client client : moveHearers) {
-            if (isHearingMoves(client)) {
+    public boolean doesAnyoneGetMoveNotices() {
+        for (Client client : wantingMoveNotices) {
+            if (getsMoveNotices(client)) {
                 return true;
             }
         }
@@ -148,9 +148,10 @@ public final class Clients {
 
     /** Sends a message about moving slots to the clients that want it. Those with TLS get the second form. */
     public void announceMove(byte[] plain, byte[] withTls) {
-        for (Client client : moveHearers) {
-            if (isHearingMoves(client)) {
-                client.connection().push(client.connection().usesTls() ? withTls : plain, () -> isHearingMoves(client));
+        for (Client client : wantingMoveNotices) {
+            if (getsMoveNotices(client)) {
+                client.connection()
+                        .push(client.connection().usesTls() ? withTls : plain, () -> getsMoveNotices(client));
             }
         }
     }

@@ -4,7 +4,7 @@ import dev.rondo.server.acl.AccessLog;
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.AclRules;
 import dev.rondo.server.acl.CommandCatalog;
-import dev.rondo.server.acl.CommandFacts;
+import dev.rondo.server.acl.CommandMetadata;
 import dev.rondo.server.acl.Denial;
 import dev.rondo.server.acl.KeyAccesses;
 import dev.rondo.server.acl.User;
@@ -143,7 +143,7 @@ public final class AccessControl implements Invocation.KeyReadRule {
         return user.isUnrestricted() || user.mayReadAnyKeyWith(database, catalog.of(spec.id()), arguments);
     }
 
-    public CommandFacts facts(CommandSpec spec) {
+    public CommandMetadata facts(CommandSpec spec) {
         return catalog.of(spec.id());
     }
 

@@ -290,7 +290,7 @@ final class Admission {
     /** Checks whether a request without a slot may run now. It needs the lease if it writes or covers slots. */
     Verdict admitUnslotted(Client client, boolean needsLease, byte[][] arguments) {
         admittedAtNs = runtime.nanoTime();
-        return needsLease && isInDoubt(client, arguments) ? Verdict.SUSPENDED : Verdict.RUNS;
+        return needsLease && awaitsLease(client, arguments) ? Verdict.SUSPENDED : Verdict.RUNS;
     }
 
     // ---- single gates ----
@@ -360,7 +360,7 @@ final class Admission {
         if (!isPrimary && !mayUseCopy(client, use, slot) && !isSubscriptionHere(spec, slot)) {
             return redirect(client, slot, arguments, reply);
         }
-        if (isInDoubt(client, arguments)) { // a replica that the others have excluded is outdated too
+        if (awaitsLease(client, arguments)) { // a replica that the others have excluded is outdated too
             return Verdict.SUSPENDED;
         }
         outOfMemory |= memory.hasFullReplica(slot);
@@ -392,9 +392,7 @@ final class Admission {
 
     /** Clients subscribe again, and unsubscribe, where they have subscribed. Some of them ignore MOVED for that. */
     private boolean isSubscriptionHere(CommandSpec spec, Slot slot) {
-        return spec.isOnShardChannels()
-                && spec.channelUse() != ChannelUse.PUBLISH
-                && ownership.hearsShardChannels(slot);
+        return spec.isOnShardChannels() && spec.channelUse() != ChannelUse.PUBLISH && ownership.getsShardMessages(slot);
     }
 
     /**
@@ -433,7 +431,7 @@ final class Admission {
      * Whether the lease has ended, so that another node may have replaced this one. If so, the client is suspended
      * until this is known.
      */
-    private boolean isInDoubt(Client client, byte[][] arguments) {
+    private boolean awaitsLease(Client client, byte[][] arguments) {
         long nowMs = execution.nowMs();
         if (!lease.isOver(admittedAtNs, nowMs)) {
             return false;

@@ -29,7 +29,7 @@ public final class AofReplayer implements Storage.Replay {
 
     private final CommandTable commands;
     private final Databases databases;
-    private final ScriptLanes scripts;
+    private final Scripts scripts;
     private final EffectRunner runner;
     private final SlotLocks locks = new SlotLocks();
     private final LostKeys lost;

@@ -161,14 +161,17 @@ final class CrossSlotRunner {
                 && (!mayBegin || admission.isServed(client, use, first));
     }
 
-    /** Begins a request, unless its lane is busy. Otherwise the slots would be reserved until a slow script ends. */
+    /**
+     * Begins a request, unless its script thread is busy. Otherwise the slots would be reserved until a slow script
+     * ends.
+     */
     private void begin(SlotTransactions transactions, Request request, ReplyWriter reply) {
         Client client = request.client;
         if (client.fence().isUp() && request.keys.stream().anyMatch(key -> isFenced(client, key))) {
             request.refuse(Errors.BEHIND_ANOTHER, reply);
             return;
         }
-        String refusal = request.isForLane() ? node.scripts().refusal(request.onLane(null)) : null;
+        String refusal = request.isForScriptThread() ? node.scripts().refusal(request.asScriptRequest(null)) : null;
         if (refusal != null) {
             execution.reject(client, request.spec, reply, refusal);
             return;
@@ -218,12 +221,12 @@ final class CrossSlotRunner {
             return keys;
         }
 
-        boolean isForLane() {
+        boolean isForScriptThread() {
             return runsOn != CommandSpec.RunsOn.EVENT_LOOP;
         }
 
-        /** The request as a lane for scripts takes it. */
-        ScriptRequest onLane(ScriptRequest.@Nullable Copies copies) {
+        /** The request as a script thread takes it. */
+        ScriptRequest asScriptRequest(ScriptRequest.@Nullable Copies copies) {
             return new ScriptRequest(client, spec, arguments, runsOn, copies);
         }
 
@@ -290,7 +293,7 @@ final class CrossSlotRunner {
     // ---- running ----
 
     /**
-     * Runs a request on copies of its keys, or passes it to a lane for scripts. The call does not commit, since the
+     * Runs a request on copies of its keys, or passes it to a script thread. The call does not commit, since the
      * copies tell the effects.
      */
     private void run(Request request, Keyspace copies, boolean isFull, Consumer<@Nullable List<byte[]>> ended) {
@@ -299,8 +302,8 @@ final class CrossSlotRunner {
         reply.resp3(request.client.options().isResp3());
         call.begin(request.client, copies, reply, execution.nowMs());
         boolean isTouched = request.isExec() && isTouched(request, copies);
-        ScriptRequest script = request.isForLane() && !isTouched
-                ? request.onLane(new ScriptRequest.Copies(copies, request.keys, isFull, ended))
+        ScriptRequest script = request.isForScriptThread() && !isTouched
+                ? request.asScriptRequest(new ScriptRequest.Copies(copies, request.keys, isFull, ended))
                 : null;
         String busy = script == null ? null : node.scripts().refusal(script);
         String refusal = isFull && request.grows() ? Errors.OUT_OF_MEMORY : busy;

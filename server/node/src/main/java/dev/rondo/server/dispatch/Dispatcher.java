@@ -81,8 +81,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private final CrossSlotRunner crossSlots;
     private final ScriptStarter scripts;
     private final RequestOrder order;
-    private Detour detour = Detour.NONE;
-    private FormerSlotDetour formerSlots = FormerSlotDetour.NONE;
+    private RequestInterceptor interceptor = RequestInterceptor.NONE;
+    private FormerSlotInterceptor formerSlots = FormerSlotInterceptor.NONE;
 
     public Dispatcher(Node node) {
         this(node, false);
@@ -115,17 +115,17 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     }
 
     /** Must be called before the first request. */
-    public void detour(Detour newDetour) {
-        detour = newDetour;
+    public void interceptor(RequestInterceptor newInterceptor) {
+        interceptor = newInterceptor;
     }
 
     /** Must be called before the first request. */
-    public void detourForFormerSlots(FormerSlotDetour newDetour) {
-        formerSlots = newDetour;
+    public void formerSlotInterceptor(FormerSlotInterceptor newInterceptor) {
+        formerSlots = newInterceptor;
     }
 
-    /** Writes the reply of a request that a detour has suspended. */
-    public void answerDetoured(Client client, ReplyWriter reply, Consumer<ReplyWriter> answer) {
+    /** Writes the reply of a request that an interceptor has suspended. */
+    public void answerIntercepted(Client client, ReplyWriter reply, Consumer<ReplyWriter> answer) {
         KeyspacePass pass = client.request().keyspacePass();
         answerLate(client, reply, pass == null ? null : pass.takeCommits(), answer);
     }
@@ -447,7 +447,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             execution.reject(client, spec, reply, Errors.READ_ONLY_REPLICA);
             return;
         }
-        if (detour.takes(client, spec, arguments, reply)) {
+        if (interceptor.intercepts(client, spec, arguments, reply)) {
             return;
         }
         String unable = admission.refusalOfStorage(client, spec, arguments);
@@ -479,7 +479,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             }
         } else if (executes) {
             transactions.run(client, spec, arguments, reply);
-        } else if (!client.options().isReadOnly() || !formerSlots.takesRead(client, spec, arguments)) {
+        } else if (!client.options().isReadOnly() || !formerSlots.interceptsRead(client, spec, arguments)) {
             runCommand(client, spec, arguments, reply);
         }
     }
@@ -519,12 +519,13 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     // ---- scripts ----
 
     /**
-     * Called by any thread when a lane has finished with a request.
+     * Called by any thread when a script thread has finished with a request.
      *
-     * @param pieces the reply; null if the lane has not answered the request
+     * @param pieces the reply; null if the thread has not answered the request
      * @param commits commits made for the request; null if there are none
      */
-    void leftLane(ScriptRequest request, @Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
+    void leftScriptThread(
+            ScriptRequest request, @Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
         Client client = request.client();
         waits.schedule(client, () -> {
             client.request().leavesScriptThread(request);
@@ -626,7 +627,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
                 return;
             }
             if (formerSlots.isNeeded(client, spec, arguments)) {
-                formerSlots.take(client, spec, arguments, reply);
+                formerSlots.intercept(client, spec, arguments, reply);
                 return;
             }
             try {

@@ -10,32 +10,32 @@ import java.util.function.Consumer;
 
 /**
  * Applies changes of the function libraries that do not come from clients, but from other nodes or from the disk. They
- * run on the first script lane, like the functions. Thread-safe.
+ * run on the first script thread, like the functions. Thread-safe.
  */
 public final class LibraryChanges {
     private static final int MAX_ATTEMPTS = 5;
 
     private final NodeRuntime runtime;
     private final FunctionLibraries libraries;
-    private final Consumer<LaneTask> firstLane;
+    private final Consumer<ScriptTask> firstThread;
 
-    /** @param firstLane queues a task for the first lane */
-    LibraryChanges(NodeRuntime runtime, FunctionLibraries libraries, Consumer<LaneTask> firstLane) {
+    /** @param firstThread queues a task for the first script thread */
+    LibraryChanges(NodeRuntime runtime, FunctionLibraries libraries, Consumer<ScriptTask> firstThread) {
         this.runtime = runtime;
         this.libraries = libraries;
-        this.firstLane = firstLane;
+        this.firstThread = firstThread;
     }
 
     /** Called when another node has loaded, replaced or deleted a library. */
     public void follow(LibraryAnnouncement announced) {
-        firstLane.accept(new ChangeElsewhere(announced));
+        firstThread.accept(new ChangeElsewhere(announced));
     }
 
     /**
      * Applies a change from another node. That node sends each change only once, so an attempt that fails, for example
      * for lack of memory, is repeated.
      */
-    private final class ChangeElsewhere implements LaneTask {
+    private final class ChangeElsewhere implements ScriptTask {
         private final LibraryAnnouncement announced;
         private int attempts;
 
@@ -52,7 +52,7 @@ public final class LibraryChanges {
         @Override
         public void failed() {
             if (attempts < MAX_ATTEMPTS) {
-                firstLane.accept(this);
+                firstThread.accept(this);
             }
         }
     }
@@ -84,7 +84,7 @@ public final class LibraryChanges {
     /** Changes the libraries when the node starts. Returns when that is done. */
     public void run(Work work) throws ScriptException {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        firstLane.accept(new LaneTask() {
+        firstThread.accept(new ScriptTask() {
             @Override
             public void runOn(ScriptRunner runner) {
                 try {

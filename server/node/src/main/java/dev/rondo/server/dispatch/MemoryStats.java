@@ -32,9 +32,9 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
     }
 
     private static long storedScriptBytes(Node node) {
-        ScriptLanes lanes = node.scripts();
-        FunctionLibraries functions = lanes.functions();
-        return functions.memoryBytes() + lanes.cache().bytes() + functions.codeBytes();
+        Scripts scripts = node.scripts();
+        FunctionLibraries functions = scripts.functions();
+        return functions.memoryBytes() + scripts.cache().bytes() + functions.codeBytes();
     }
 
     /** Bytes of all clients at the last call of {@link #measure}. */

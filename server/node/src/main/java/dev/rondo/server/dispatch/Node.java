@@ -48,7 +48,7 @@ public record Node(
         CommandStats commandStats,
         ErrorStats errorStats,
         Clock clock,
-        ScriptLanes scripts,
+        Scripts scripts,
         NetworkStats network,
         Storage storage) {
     /** Whether {@code cross-slot-transactions yes} is in effect. */

@@ -42,7 +42,7 @@ public record NodeParts(
         Timer timer,
         SlowReplyExecutor slowReplies,
         AtomicBoolean activeExpiry,
-        ScriptLanes scripts,
+        Scripts scripts,
         SharedState shared,
         Runnable stop,
         Runnable stopNow) {

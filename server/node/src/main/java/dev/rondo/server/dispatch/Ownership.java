@@ -32,7 +32,7 @@ public interface Ownership {
     }
 
     /** Whether the messages on the shard channels of a slot reach this node, even if it has no copy of the slot. */
-    default boolean hearsShardChannels(Slot slot) {
+    default boolean getsShardMessages(Slot slot) {
         return false;
     }
 

@@ -15,7 +15,7 @@ final class ScriptPermit {
 
     private final NodeRuntime runtime;
 
-    /** Fair, so that a lane with a queue of scripts does not starve checkpoints and replication. */
+    /** Fair, so that a script thread with a queue of scripts does not starve checkpoints and replication. */
     private final Semaphore permit = new Semaphore(1, true);
 
     private final boolean isNeeded;

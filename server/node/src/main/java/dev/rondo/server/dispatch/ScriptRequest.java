@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A request that runs a script. The client is suspended while a lane has the request. Immutable. */
-public final class ScriptRequest implements LaneTask {
+/** A request that runs a script. The client is suspended while a script thread has the request. Immutable. */
+public final class ScriptRequest implements ScriptTask {
     private final Client client;
     private final CommandSpec spec;
     private final byte[][] arguments;
@@ -35,7 +35,7 @@ public final class ScriptRequest implements LaneTask {
      */
     record Copies(Keyspace keyspace, Set<Key> keys, boolean isFull, Consumer<@Nullable List<byte[]>> ended) {}
 
-    /** {@code runsOn} is the kind of lane that the request needs. */
+    /** {@code runsOn} is the kind of script thread that the request needs. */
     ScriptRequest(Client client, CommandSpec spec, byte[][] arguments, CommandSpec.RunsOn runsOn) {
         this(client, spec, arguments, runsOn, null);
     }
@@ -58,26 +58,26 @@ public final class ScriptRequest implements LaneTask {
     /** Disconnects the client, because there may be no memory for an error reply. */
     @Override
     public void failed() {
-        leftLane(null, null);
+        leftScriptThread(null, null);
         client.connection().close();
     }
 
     /** Sends the request through all gates again, on the event loop of its client. */
     void retryLater() {
-        leftLane(null, null);
+        leftScriptThread(null, null);
         client.connection().retry(arguments);
     }
 
     /**
-     * Called when a lane has finished with the request.
+     * Called when a script thread has finished with the request.
      *
-     * @param pieces the reply; null if the lane has not answered the request
+     * @param pieces the reply; null if the thread has not answered the request
      */
-    void leftLane(@Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
+    void leftScriptThread(@Nullable List<byte[]> pieces, CommitLedger.@Nullable PendingCommits commits) {
         if (copies == null) {
-            Dispatcher.of(client).leftLane(this, pieces, commits);
+            Dispatcher.of(client).leftScriptThread(this, pieces, commits);
         } else {
-            Dispatcher.of(client).leftLane(this, null, null);
+            Dispatcher.of(client).leftScriptThread(this, null, null);
             copies.ended.accept(pieces);
         }
     }

@@ -69,7 +69,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     private final SlotLocks locks = new SlotLocks();
     private @Nullable Slot home; // in a cluster, the first slot with keys that the script has touched
     private boolean isLocal = true; // the script has touched no other slot
-    private boolean hasStrayed;
+    private boolean hasUsedUnnamedSlots;
     private int yields;
     private @Nullable Keyspace keptWhole; // the last one of which the script has occupied all slots
     private volatile @Nullable Slot awaited;
@@ -221,8 +221,8 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     }
 
     /** Whether the script has touched other slots than those of the keys that its request names. */
-    boolean hasStrayed() {
-        return hasStrayed;
+    boolean hasUsedUnnamedSlots() {
+        return hasUsedUnnamedSlots;
     }
 
     /** Whether the script has occupied all slots of a database. */
@@ -400,7 +400,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (role == GroupRole.LOADING) {
             return "-" + Errors.LOADING;
         }
-        if ((role == GroupRole.REPLICA || runner.isFollowing()) && spec.is(Flag.WRITE)) {
+        if ((role == GroupRole.REPLICA || runner.isReplicaOfSource()) && spec.is(Flag.WRITE)) {
             return "-" + Errors.READ_ONLY_REPLICA;
         }
         if (spec.is(Flag.WRITE) && !beginWrite()) {
@@ -536,7 +536,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         }
         home = home == null ? first : home;
         for (Slot slot : locks.all()) {
-            hasStrayed |= slot.slotReservation() != this;
+            hasUsedUnnamedSlots |= slot.slotReservation() != this;
             if (!kept.keep(slot)) {
                 return "-" + CHANGED;
             }
@@ -586,7 +586,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     /** Whether {@code other} waits, directly or through further scripts, for a slot that this script occupies. */
     private boolean isAwaitedBy(@Nullable SlotReservation other) {
         SlotReservation next = other;
-        for (int i = 0; i < ScriptLanes.maxRunners(runtime) && next instanceof ScriptRun run && run != this; i++) {
+        for (int i = 0; i < Scripts.maxRunners(runtime) && next instanceof ScriptRun run && run != this; i++) {
             Slot wanted = run.awaited;
             next = wanted == null ? null : wanted.slotReservation();
         }

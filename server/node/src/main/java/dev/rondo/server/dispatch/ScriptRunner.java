@@ -35,9 +35,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one script request at a time, with its own interpreter, {@link Call} and locks. Each runner belongs to an event
- * loop, for short scripts, or to a thread of {@link ScriptLanes}. If a short script takes too long or has to wait, it
+ * loop, for short scripts, or to a thread of {@link Scripts}. If a short script takes too long or has to wait, it
  * moves to another thread together with its runner. Used by one thread at a time, except for {@link #present},
- * {@link #memoryBytes} and {@link #lookIfInline}.
+ * {@link #memoryBytes} and {@link #interruptIfInlineTooLong}.
  */
 public final class ScriptRunner {
     /** Result of a script that an event loop tried to run. */
@@ -61,7 +61,7 @@ public final class ScriptRunner {
 
     private final NodeRuntime runtime;
     private final Node node;
-    private final ScriptLanes lanes;
+    private final Scripts scripts;
     private final Databases databases;
     private final boolean cluster;
     private final @Nullable CommitLedger ledger;
@@ -78,11 +78,11 @@ public final class ScriptRunner {
     private volatile boolean isInline; // on an event loop
     private boolean hasPermit;
 
-    ScriptRunner(Node node, ScriptLanes lanes) {
+    ScriptRunner(Node node, Scripts scripts) {
         this.runtime = node.runtime();
         this.interpreter = Interpreter.forScripts(runtime);
         this.node = node;
-        this.lanes = lanes;
+        this.scripts = scripts;
         this.databases = node.databases();
         this.cluster = node.ownership().isCluster();
         this.ledger = node.commitMode().newLedger(() -> {}); // the event loops of the clients hold the replies
@@ -140,8 +140,8 @@ public final class ScriptRunner {
     private boolean awaitPermit(ScriptRequest request) {
         try {
             while (!hasPermit) {
-                hasPermit = lanes.permit().tryAcquire(PERMIT_WAIT_MS);
-                if (!hasPermit && lanes.refusal(request) != null) {
+                hasPermit = scripts.permit().tryAcquire(PERMIT_WAIT_MS);
+                if (!hasPermit && scripts.refusal(request) != null) {
                     request.retryLater();
                     return false;
                 }
@@ -174,7 +174,7 @@ public final class ScriptRunner {
     }
 
     private ScriptRun begin(ScriptRequest request, ReplyWriter to) {
-        ScriptRun run = new ScriptRun(runtime, this, request, lanes::thresholdMs);
+        ScriptRun run = new ScriptRun(runtime, this, request, scripts::thresholdMs);
         if (ledger != null) {
             ledger.truncate(0); // the previous request may have failed
         }
@@ -182,7 +182,7 @@ public final class ScriptRunner {
         call.begin(client, request.keyspace(databases), to, execution.nowMs());
         call.group(run);
         present = run;
-        if (lanes.isClosed()) {
+        if (scripts.isClosed()) {
             run.abort();
         }
         return run;
@@ -195,7 +195,7 @@ public final class ScriptRunner {
         boolean moves = false;
         try {
             answered = work.getAsBoolean();
-        } catch (OtherLaneException e) {
+        } catch (NeedsFirstThreadException e) {
             moves = true;
         } catch (RuntimeException | Error e) {
             call.effects().abort();
@@ -204,7 +204,7 @@ public final class ScriptRunner {
         }
         end(run);
         if (moves) {
-            String refusal = lanes.moveToFirst(request);
+            String refusal = scripts.moveToFirst(request);
             if (refusal == null) {
                 return;
             }
@@ -213,7 +213,7 @@ public final class ScriptRunner {
         reply.replaceIfCut(0, Errors.REPLY_TOO_LARGE);
         execution.countError(reply);
         boolean hasRun = answered && !(request.isOnCopies() && run.isAborted());
-        request.leftLane(hasRun ? reply.pieces() : null, takeCommits());
+        request.leftScriptThread(hasRun ? reply.pieces() : null, takeCommits());
         reply.reset(); // a large reply must not stay in memory until the next script
     }
 
@@ -236,7 +236,7 @@ public final class ScriptRunner {
     private void releasePermit() {
         if (hasPermit) {
             hasPermit = false;
-            lanes.permit().release();
+            scripts.permit().release();
         }
     }
 
@@ -258,7 +258,7 @@ public final class ScriptRunner {
     // ---- on an event loop ----
 
     /** Makes a script leave its event loop if it has run for too long, even if it has taken few steps. Thread-safe. */
-    void lookIfInline() {
+    void interruptIfInlineTooLong() {
         ScriptRun run = present;
         if (run != null && isInline && runtime.nanoTime() - run.startedAtNs() > MAX_INLINE_NS) {
             run.look();
@@ -272,7 +272,7 @@ public final class ScriptRunner {
 
     /** Runs a script on the event loop of its client, if this is possible. */
     Outcome serveInline(ScriptRequest request, ReplyWriter to, long nowMs) {
-        if (!lanes.isShort(request)) {
+        if (!scripts.isShort(request)) {
             return Outcome.NOT_BEGUN;
         }
         execution.beginBatch(nowMs);
@@ -280,7 +280,7 @@ public final class ScriptRunner {
         if (admission.isOutOfMemory() || !chooseSlots(request)) {
             return Outcome.NOT_BEGUN;
         }
-        hasPermit = lanes.permit().tryAcquire();
+        hasPermit = scripts.permit().tryAcquire();
         if (!hasPermit) {
             return Outcome.NO_PERMIT;
         }
@@ -298,7 +298,8 @@ public final class ScriptRunner {
         locks.lock();
         ScriptRun run;
         try {
-            // Don't use a lane: it would occupy the slot too, so that the next script would also need a lane.
+            // Don't use a script thread: it would occupy the slot too, so that the next script would also need a script
+            // thread.
             for (Slot slot : locks.all()) {
                 Verdict vacant = admission.admitVacant(request.client(), request.spec(), slot, request.arguments(), to);
                 if (vacant != Verdict.RUNS) {
@@ -324,7 +325,7 @@ public final class ScriptRunner {
         } catch (OtherThreadException e) {
             to.truncate(start);
             return Outcome.MOVES;
-        } catch (OtherLaneException e) { // another run has just changed its habits
+        } catch (NeedsFirstThreadException e) { // another run has just changed its profile
             end(run);
             return Outcome.NOT_BEGUN;
         }
@@ -376,7 +377,7 @@ public final class ScriptRunner {
     }
 
     /** Ends a script that has left its event loop with an error, because no thread could be started for it. */
-    void breakOff() {
+    void failWithoutThread() {
         ScriptRun run = ScriptRun.of(call);
         isInline = false;
         prepareReply(run.request().client());
@@ -407,7 +408,7 @@ public final class ScriptRunner {
     private Verdict admit(ScriptRun run, ScriptRequest request) {
         Client client = request.client();
         CommandSpec spec = request.spec();
-        boolean writes = lanes.mayWrite(request);
+        boolean writes = scripts.mayWrite(request);
         if (locks.count() == 0) {
             Verdict verdict = admission.admitUnslotted(client, writes, request.arguments());
             return verdict == Verdict.RUNS
@@ -461,25 +462,28 @@ public final class ScriptRunner {
         Set<ScriptFlag> flags = script.flags();
         boolean mayGrow = flags != null && flags.contains(ScriptFlag.ALLOW_OOM);
         boolean mayCrossSlots = flags == null || flags.contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        if (!lanes.isFirst(this)
-                && (script.habits().keepsAll()
-                        || mayCrossSlots && !script.habits().isLocal())) {
-            throw new OtherLaneException();
+        if (!scripts.isFirst(this)
+                && (script.profile().keepsAll()
+                        || mayCrossSlots && !script.profile().isLocal())) {
+            throw new NeedsFirstThreadException();
         }
         ScriptRun run = ScriptRun.of(call);
         run(onlyReads || !script.mayWrite(), mayGrow, mayCrossSlots, (arguments, host, to) -> {
             interpreter.run(script, arguments, keys, host, to);
-            script.habits()
-                    .ran(run.isLocal(), interpreter.wasShort() && !(cluster && run.hasStrayed()), run.keepsAll());
+            script.profile()
+                    .record(
+                            run.isLocal(),
+                            interpreter.wasShort() && !(cluster && run.hasUsedUnnamedSlots()),
+                            run.keepsAll());
         });
     }
 
-    /** As {@link #evaluate}, for a function. Called only on the first lane, which has the functions. */
+    /** As {@link #evaluate}, for a function. Called only on the first script thread, which has the functions. */
     public void call(LibraryFunction function, int keys, boolean onlyReads) {
         boolean mustNotWrite = onlyReads || function.flags().contains(ScriptFlag.NO_WRITES);
         boolean mayGrow = function.flags().contains(ScriptFlag.ALLOW_OOM);
         boolean mayCrossSlots = function.flags().contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        run(mustNotWrite, mayGrow, mayCrossSlots, (arguments, host, to) -> lanes.functions()
+        run(mustNotWrite, mayGrow, mayCrossSlots, (arguments, host, to) -> scripts.functions()
                 .call(function, arguments, keys, host, to));
     }
 
@@ -587,8 +591,8 @@ public final class ScriptRunner {
         return call.keyspace();
     }
 
-    boolean isFollowing() {
-        return databases.isFollowing();
+    boolean isReplicaOfSource() {
+        return databases.isReplicaOfSource();
     }
 
     GroupRole groupRole() {

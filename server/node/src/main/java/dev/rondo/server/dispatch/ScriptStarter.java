@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides where a script runs: a short one on the event loop of its client, any other one on a lane of
- * {@link ScriptLanes}. One instance serves one event loop.
+ * Decides where a script runs: a short one on the event loop of its client, any other one on a script thread of
+ * {@link Scripts}. One instance serves one event loop.
  */
 final class ScriptStarter {
     private static final Logger log = LoggerFactory.getLogger(ScriptStarter.class);
@@ -28,16 +28,19 @@ final class ScriptStarter {
         this.held = held;
     }
 
-    /** Runs a short script on this event loop. All other scripts, and those that can't run here now, go to a lane. */
+    /**
+     * Runs a short script on this event loop. All other scripts, and those that can't run here now, go to a script
+     * thread.
+     */
     void start(ScriptRequest request, ReplyWriter reply) {
         int start = reply.size();
         runner = runner == null ? node.scripts().takeRunner() : runner;
         if (runner == null) {
-            sendToLane(request, reply);
+            sendToThread(request, reply);
             return;
         }
         switch (runner.serveInline(request, reply, execution.nowMs())) {
-            case NOT_BEGUN -> sendToLane(request, reply);
+            case NOT_BEGUN -> sendToThread(request, reply);
             case DONE -> {
                 request.client().request().received(request.spec(), execution.nowMs());
                 if (held != null && !Guard.run(log, "The commits of a script are not known", this::adoptCommits)) {
@@ -66,13 +69,16 @@ final class ScriptStarter {
         }
     }
 
-    private void sendToLane(ScriptRequest request, ReplyWriter reply) {
+    private void sendToThread(ScriptRequest request, ReplyWriter reply) {
         if (trySuspend(request, reply)) {
             node.scripts().submit(request); // the answer comes as a later task of this event loop
         }
     }
 
-    /** Suspends the client for a lane. Returns false if other scripts take too long; the client then gets an error. */
+    /**
+     * Suspends the client for a script thread. Returns false if other scripts take too long; the client then gets an
+     * error.
+     */
     private boolean trySuspend(ScriptRequest request, ReplyWriter reply) {
         String refusal = node.scripts().refusal(request);
         if (refusal != null) {

@@ -120,8 +120,8 @@ final class TransactionRunner {
     }
 
     /**
-     * Runs EXEC of a transaction with scripts, on a lane. The run occupies the slots of the transaction, and each
-     * command locks them for itself. The caller must commit the effects.
+     * Runs EXEC of a transaction with scripts, on a script thread. The run occupies the slots of the transaction, and
+     * each command locks them for itself. The caller must commit the effects.
      *
      * @return false if the client is suspended and EXEC will come again
      */

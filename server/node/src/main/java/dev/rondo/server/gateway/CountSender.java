@@ -28,7 +28,7 @@ final class CountSender {
     /** A longer name is not sent. The counts are incomplete as long as it has subscribers. */
     static final int MAX_NAME_BYTES = 64 * 1024;
     /** Subscribers do not wait for a node that has not answered for so many ticks. */
-    static final int PATIENCE_TICKS = 10;
+    static final int TIMEOUT_TICKS = 10;
 
     private static final int HEARTBEAT_TICKS = 5;
     private static final int BATCH_BYTES = 64 * 1024;
@@ -83,7 +83,7 @@ final class CountSender {
 
     /** Completes when the node has all changes so far, or is too slow. */
     synchronized CompletableFuture<?> whenAnnounced() {
-        if (inFlight == null || silentTicks >= PATIENCE_TICKS) {
+        if (inFlight == null || silentTicks >= TIMEOUT_TICKS) {
             return CompletableFuture.completedFuture(true);
         }
         Waiter waiter = new Waiter(sentChanges + changed.size(), new CompletableFuture<>());
@@ -111,21 +111,21 @@ final class CountSender {
 
     /** Repeats the update. Without one, it sends heartbeats, which a node rejects if it has dropped the counts. */
     synchronized void tick() {
-        silentTicks = Math.min(silentTicks + 1, PATIENCE_TICKS);
+        silentTicks = Math.min(silentTicks + 1, TIMEOUT_TICKS);
         if (inFlight != null) {
             network.accept(inFlight);
         } else if (lastApplied == 0 || silentTicks >= HEARTBEAT_TICKS) {
             silentTicks = 0;
             sendNext();
         }
-        if (silentTicks == PATIENCE_TICKS) {
+        if (silentTicks == TIMEOUT_TICKS) {
             release(Long.MAX_VALUE);
         }
     }
 
     /** Called when the node is gone. Nobody waits for it any more. */
     synchronized void close() {
-        silentTicks = PATIENCE_TICKS;
+        silentTicks = TIMEOUT_TICKS;
         release(Long.MAX_VALUE);
     }
 

@@ -12,7 +12,7 @@ import dev.rondo.server.command.KeyspacePass;
 import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
-import dev.rondo.server.dispatch.FormerSlotDetour;
+import dev.rondo.server.dispatch.FormerSlotInterceptor;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.BitSet;
 import java.util.function.Consumer;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  *
  * <p>Confined to one event loop.
  */
-final class FormerSlotForwarder implements FormerSlotDetour {
+final class FormerSlotForwarder implements FormerSlotInterceptor {
 
     private final NodeRuntime runtime;
     private final Dispatcher dispatcher;
@@ -76,7 +76,7 @@ final class FormerSlotForwarder implements FormerSlotDetour {
     }
 
     @Override
-    public void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+    public void intercept(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         if (lacksSlots(spec, arguments)) {
             reply.error(Errors.SLOT_NOT_SERVED);
             return;
@@ -107,7 +107,7 @@ final class FormerSlotForwarder implements FormerSlotDetour {
 
     /** Tools such as {@code redis-cli --bigkeys} ask a node about the keys that it has named, and follow no MOVED. */
     @Override
-    public boolean takesRead(Client client, CommandSpec spec, byte[][] arguments) {
+    public boolean interceptsRead(Client client, CommandSpec spec, byte[][] arguments) {
         boolean isPlainRead = spec.is(Flag.READONLY) && Route.of(spec) == Route.BY_KEYS;
         if (!topology.hasFormerSlots() || !isPlainRead || !mayForward(client)) {
             return false;
@@ -130,7 +130,8 @@ final class FormerSlotForwarder implements FormerSlotDetour {
         client.connection().suspend(session::close);
         return answer -> {
             session.close();
-            client.connection().resumeAnswered(late -> dispatcher.answerDetoured(client, late, to -> to.raw(answer)));
+            client.connection()
+                    .resumeAnswered(late -> dispatcher.answerIntercepted(client, late, to -> to.raw(answer)));
         };
     }
 }

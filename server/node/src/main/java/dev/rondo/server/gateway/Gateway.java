@@ -81,7 +81,7 @@ public final class Gateway {
     public RequestHandler newClusterHandler() {
         Node node = parts.node().get();
         Dispatcher dispatcher = new Dispatcher(node);
-        dispatcher.detourForFormerSlots(
+        dispatcher.formerSlotInterceptor(
                 new FormerSlotForwarder(runtime, dispatcher, topology, new Router(node, topology, stats)));
         return dispatcher;
     }

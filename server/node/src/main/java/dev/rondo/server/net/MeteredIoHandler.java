@@ -67,7 +67,7 @@ final class MeteredIoHandler implements IoHandler, IoHandlerContext {
 
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
-        return new LastingRegistration(io.register(handle));
+        return new PersistentRegistration(io.register(handle));
     }
 
     @Override

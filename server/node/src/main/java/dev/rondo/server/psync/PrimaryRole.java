@@ -11,13 +11,13 @@ import java.util.stream.Stream;
  * offsets are those of that replica's stream, so that operators can compare the two servers. Thread-safe.
  */
 public final class PrimaryRole {
-    private final Following following;
+    private final ReplicaOf replicaOf;
     private final ReplicaFeed feed;
 
     private record Replicas(long primaryOffset, List<ReplicaStatus> all) {}
 
-    public PrimaryRole(Following following, ReplicaFeed feed) {
-        this.following = following;
+    public PrimaryRole(ReplicaOf replicaOf, ReplicaFeed feed) {
+        this.replicaOf = replicaOf;
         this.feed = feed;
     }
 
@@ -35,7 +35,7 @@ public final class PrimaryRole {
 
     /** Answers ROLE. The members are the other nodes of the group. */
     public void writeRole(ReplyWriter reply, long groupOffset, List<ReplicaStatus> members) {
-        if (following.writeRole(reply)) {
+        if (replicaOf.writeRole(reply)) {
             return;
         }
         Replicas replicas = withRedisReplicas(groupOffset, members);
@@ -55,7 +55,7 @@ public final class PrimaryRole {
 
     /** Writes INFO replication. The members are the other nodes of the group. */
     public void writeInfo(InfoText text, long groupOffset, List<ReplicaStatus> members, boolean isSwitching) {
-        if (following.writeInfo(text, groupOffset, members)) {
+        if (replicaOf.writeInfo(text, groupOffset, members)) {
             return;
         }
         Replicas replicas = withRedisReplicas(groupOffset, members);

@@ -33,7 +33,7 @@ final class SourceApplier {
     private final NodeRuntime runtime;
     private final Node node;
     private final Databases databases;
-    private final Following following;
+    private final ReplicaOf replicaOf;
     private final BooleanSupplier isCancelled;
     private final Call call;
     private final ReplyWriter reply = new ReplyWriter(1024);
@@ -41,11 +41,11 @@ final class SourceApplier {
     private Source source;
     private @Nullable String failure; // of the present unit
 
-    SourceApplier(Node node, Following following, Source source, BooleanSupplier isCancelled) {
+    SourceApplier(Node node, ReplicaOf replicaOf, Source source, BooleanSupplier isCancelled) {
         this.runtime = node.runtime();
         this.node = node;
         this.databases = node.databases();
-        this.following = following;
+        this.replicaOf = replicaOf;
         this.source = source;
         this.isCancelled = isCancelled;
         this.call = new Call(
@@ -151,7 +151,7 @@ final class SourceApplier {
                 run(commands.get(i));
             }
             source = failure == null || next.stage() == Source.Stage.LOADING ? next : next.halted(failure);
-            following.record(call, locks.first(), source);
+            replicaOf.record(call, locks.first(), source);
         } finally {
             try {
                 call.commit();

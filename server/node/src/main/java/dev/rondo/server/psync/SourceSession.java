@@ -35,7 +35,7 @@ final class SourceSession {
     }
 
     private final NodeRuntime runtime;
-    private final Following owner;
+    private final ReplicaOf owner;
     private final NodeParts parts;
     private final Source start;
     private final long term;
@@ -45,7 +45,7 @@ final class SourceSession {
     private volatile State state = State.CONNECTING;
     private volatile boolean isCancelled;
 
-    SourceSession(Following owner, NodeParts parts, Source start, long term) {
+    SourceSession(ReplicaOf owner, NodeParts parts, Source start, long term) {
         this.runtime = parts.runtime();
         this.link = new ReplicaLink(runtime);
         this.owner = owner;

@@ -31,7 +31,7 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
     private final SourceApplier applier;
     private final ReplicaLink link;
     private final List<SourceCommand> batch = new ArrayList<>();
-    private Map<Long, SnapshotSurvey.LargeValue> largeValues = Map.of();
+    private Map<Long, SnapshotPrescan.LargeValue> largeValues = Map.of();
     private long batchBytes;
     private int database;
 
@@ -44,7 +44,7 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
     /** Reads the file twice, so that a file that can't be loaded leaves the old keys alone. But see {@link #survey}. */
     void load(Path file, SourceLibraries libraries) throws IOException {
         long heapBytes = databases.memory().heapBytes(); // before the survey lowers it for a moment
-        SnapshotSurvey survey = survey(file, heapBytes);
+        SnapshotPrescan survey = survey(file, heapBytes);
         applier.checkDatabase(survey.lastDatabase);
         applier.checkSize(survey.longestKeyBytes);
         if (survey.memoryBytes > heapBytes) {
@@ -65,12 +65,12 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
      * The check needs room for the largest key. Only an earlier copy of a source is deleted for that, because a large
      * key would otherwise end each resync. Even that copy stays if the file alone is larger than the heap.
      */
-    private SnapshotSurvey survey(Path file, long heapBytes) throws IOException {
-        SnapshotSurvey survey = new SnapshotSurvey(databases.memory());
+    private SnapshotPrescan survey(Path file, long heapBytes) throws IOException {
+        SnapshotPrescan survey = new SnapshotPrescan(databases.memory());
         try {
             read(file, survey::watch, survey);
             return survey;
-        } catch (SnapshotSurvey.NoRoomException e) {
+        } catch (SnapshotPrescan.NoRoomException e) {
             boolean isCopy = !applier.source().position().equals(StreamPosition.NONE);
             if (!survey.isBesideKeys() || !isCopy || Files.size(file) > heapBytes) {
                 throw new UnfollowableException("a key of the source does not fit into the heap"
@@ -105,7 +105,7 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
 
     @Override
     public boolean takes(RdbFileReader.EncodedKey key) throws RdbFormatException {
-        SnapshotSurvey.LargeValue large = largeValues.get(key.in().remaining());
+        SnapshotPrescan.LargeValue large = largeValues.get(key.in().remaining());
         if (large == null) {
             return false;
         }

@@ -82,7 +82,7 @@ public final class Broker implements KeyspaceEvents.Channels {
     }
 
     @Override
-    public boolean isUnheard() {
+    public boolean hasNoSubscribers() {
         return channels.isEmpty() && patterns.isEmpty();
     }
 
@@ -99,7 +99,7 @@ public final class Broker implements KeyspaceEvents.Channels {
 
     /** Delivers a keyspace event of another node to the receivers that hear all nodes. */
     public void deliverEventOfOtherNode(byte[] channel, byte[] event) {
-        deliver(channel, event, Receiver::hearsAllNodes);
+        deliver(channel, event, Receiver::getsEventsOfAllNodes);
     }
 
     private int deliver(byte[] channel, byte[] message, Predicate<Receiver> to) {

@@ -20,7 +20,7 @@ public interface Receiver {
     void disconnect(String reason);
 
     /** Whether the client hears the keyspace events of all nodes, and not only those of this one. */
-    default boolean hearsAllNodes() {
+    default boolean getsEventsOfAllNodes() {
         return false;
     }
 

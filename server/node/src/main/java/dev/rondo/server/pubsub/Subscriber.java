@@ -38,7 +38,7 @@ public final class Subscriber {
             Subscription subscription = new Subscription(this, kind == Kind.PATTERN ? Glob.of(bytes) : null);
             of(kind).put(name, subscription);
             nameBytes += bytes.length + subscription.patternBytes();
-            tell();
+            reportCounts();
             broker.topics(kind, bytes).add(name, subscription);
             broker.remote().changed(kind, name);
         }
@@ -55,7 +55,7 @@ public final class Subscriber {
         broker.topics(kind, bytes).remove(name, subscription);
         broker.remote().changed(kind, name);
         nameBytes -= bytes.length + subscription.patternBytes();
-        tell();
+        reportCounts();
         return true;
     }
 
@@ -84,7 +84,7 @@ public final class Subscriber {
         return requireNonNull(subscriptions.get(kind));
     }
 
-    private void tell() {
+    private void reportCounts() {
         receiver.subscriptions(
                 of(Kind.CHANNEL).size(),
                 of(Kind.PATTERN).size(),

@@ -5,9 +5,9 @@ import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.dispatch.Detour;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.RequestInterceptor;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.ClientPipe;
 import dev.rondo.server.proto.TransportProtos.RelayHeader;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * So the primary gets these commands too, checks them, and sends them back together with the client's user. One
  * instance serves one event loop.
  */
-final class NodeCommands implements Detour {
+final class NodeCommands implements RequestInterceptor {
     private static final String LOCAL = "rondo|local";
 
     private final PrimaryRouter router;
@@ -49,7 +49,7 @@ final class NodeCommands implements Detour {
     }
 
     @Override
-    public boolean takes(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+    public boolean intercepts(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
         if (!contains(spec) || client.options().isLocal()) {
             return false;
         }
@@ -134,6 +134,6 @@ final class NodeCommands implements Detour {
     }
 
     private void answer(Client client, Consumer<ReplyWriter> answer) {
-        client.connection().resume(reply -> dispatcher.answerDetoured(client, reply, answer));
+        client.connection().resume(reply -> dispatcher.answerIntercepted(client, reply, answer));
     }
 }

@@ -46,7 +46,7 @@ final class RelayHandler implements RequestHandler {
         this.commands = node.commands();
         this.dispatcher = new Dispatcher(node);
         this.nodeCommands = new NodeCommands(router, dispatcher, node);
-        dispatcher.detour(nodeCommands);
+        dispatcher.interceptor(nodeCommands);
     }
 
     @Override

@@ -7,15 +7,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A script for EVAL. Immutable, apart from its habits.
+ * A script for EVAL. Immutable, apart from its profile.
  *
  * @param sha1 the digest in hexadecimal digits, which identifies the script
  * @param body the whole text; callers must not change it
  * @param flags the flags in the first line; null if there is no such line. Then the rules from before Redis 7 apply.
  * @param code the compiled script
- * @param habits how the last run behaved
+ * @param profile how the last run behaved
  */
-public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, Prototype code, Habits habits) {
+public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, Prototype code, Profile profile) {
     public static final int SHA1_CHARS = 40;
     /** The beginning of the message for a syntax error. */
     public static final String COMPILE_ERROR = "Error compiling script (new function): ";
@@ -32,7 +32,7 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
                     body,
                     flags,
                     Prototype.compile(body, shebang == null ? 0 : shebang.end(), NAME),
-                    new Habits());
+                    new Profile());
         } catch (SyntaxError e) {
             throw new ScriptException(COMPILE_ERROR + e.getMessage());
         }
@@ -92,7 +92,7 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
      * How the last run of a script behaved. This decides which thread starts the next run. Nobody knows in advance
      * which keys a script will use, but most scripts use the same kind of keys each time. Thread-safe.
      */
-    public static final class Habits {
+    public static final class Profile {
         private volatile boolean isLocal;
         private volatile boolean isShort;
         private volatile boolean keepsAll;
@@ -105,7 +105,7 @@ public record Script(String sha1, byte[] body, @Nullable Set<ScriptFlag> flags, 
          *     its command names
          * @param keptAll whether the run occupied all slots
          */
-        public void ran(boolean keptToOneSlot, boolean wasShort, boolean keptAll) {
+        public void record(boolean keptToOneSlot, boolean wasShort, boolean keptAll) {
             if (keptAll && !keepsAll) {
                 keepsAll = true;
             }

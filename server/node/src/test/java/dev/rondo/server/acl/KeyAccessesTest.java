@@ -25,7 +25,7 @@ class KeyAccessesTest {
 
     private List<KeyAccess> find(byte[][] arguments) {
         CommandSpec spec = Objects.requireNonNull(table.named(arguments));
-        CommandFacts facts = KeyAccesses.catalog(table).of(spec.id());
+        CommandMetadata facts = KeyAccesses.catalog(table).of(spec.id());
         return List.of(Objects.requireNonNull(facts.keys()).find(arguments));
     }
 

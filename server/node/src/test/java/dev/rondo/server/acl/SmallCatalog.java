@@ -25,16 +25,17 @@ final class SmallCatalog {
                     command(74, "publish", null, ChannelUse.PUBLISH, "pubsub", "fast"),
                     command(75, "subscribe", null, ChannelUse.SUBSCRIBE, "pubsub", "slow"),
                     command(76, "psubscribe", null, ChannelUse.SUBSCRIBE_PATTERN, "pubsub", "slow"),
-                    new CommandFacts(77, "auth", Set.of("connection"), true, null, ChannelUse.NONE, DatabaseUse.NONE)));
+                    new CommandMetadata(
+                            77, "auth", Set.of("connection"), true, null, ChannelUse.NONE, DatabaseUse.NONE)));
 
     private SmallCatalog() {}
 
-    private static CommandFacts command(
-            int id, String name, CommandFacts.@Nullable KeyFinder keys, ChannelUse channels, String... categories) {
-        return new CommandFacts(id, name, Set.of(categories), false, keys, channels, DatabaseUse.NONE);
+    private static CommandMetadata command(
+            int id, String name, CommandMetadata.@Nullable KeyFinder keys, ChannelUse channels, String... categories) {
+        return new CommandMetadata(id, name, Set.of(categories), false, keys, channels, DatabaseUse.NONE);
     }
 
-    private static CommandFacts.KeyFinder keys(int at, boolean reads, boolean writes) {
+    private static CommandMetadata.KeyFinder keys(int at, boolean reads, boolean writes) {
         KeyAccess[] always = {new KeyAccess(at, reads, writes)};
         return arguments -> always;
     }
@@ -58,7 +59,7 @@ final class SmallCatalog {
     static String check(User user, String request) {
         List<byte[]> words = words(request);
         String name = Ascii.string(words.get(0));
-        CommandFacts command = CATALOG.find(name);
+        CommandMetadata command = CATALOG.find(name);
         if (command == null || name.equals("config") && words.size() > 1) {
             command = CATALOG.find(name + "|" + Ascii.string(words.get(1)));
         }

@@ -99,7 +99,7 @@ class BackupTest {
     }
 
     private StoredBackup take(int port, String name, Fault fault) throws Exception {
-        return new Backup(NodeRuntime.system(), links(port, fault), store(), name, Progress.NONE).take(Backup.PATIENCE);
+        return new Backup(NodeRuntime.system(), links(port, fault), store(), name, Progress.NONE).take(Backup.TIMEOUT);
     }
 
     private StoredBackup take(int port, String name) throws Exception {
@@ -216,7 +216,7 @@ class BackupTest {
                             new FullDisk(store()),
                             "full",
                             Progress.NONE)
-                    .take(Backup.PATIENCE));
+                    .take(Backup.TIMEOUT));
 
             assertEquals(List.of("older/"), store().list(""));
             assertEquals(Set.of(), keysOf(older));
@@ -377,12 +377,12 @@ class BackupTest {
             cluster.add();
             List<Jedis> readers = takeAllSessions(cluster.nodes().get(1).port());
             Instant crowded = Instant.now();
-            await().atMost(Backup.PATIENCE).until(() -> withKeys().stream()
+            await().atMost(Backup.TIMEOUT).until(() -> withKeys().stream()
                     .anyMatch(each -> each.parts().size() == 2 && each.time().isAfter(crowded)));
             readers.forEach(Jedis::close);
             cluster.kill(coordinator);
             Instant killed = Instant.now();
-            await().atMost(Backup.PATIENCE)
+            await().atMost(Backup.TIMEOUT)
                     .until(
                             this::withKeys,
                             all -> all.size() == 2 && all.get(0).time().isAfter(killed));
@@ -393,7 +393,7 @@ class BackupTest {
         List<Jedis> readers = IntStream.range(0, 8).mapToObj(i -> client(port)).toList();
         for (Jedis reader : readers) {
             reader.auth("secret");
-            await().atMost(Backup.PATIENCE)
+            await().atMost(Backup.TIMEOUT)
                     .ignoreException(JedisDataException.class) // the schedule may have the last session for a moment
                     .until(() -> reader.sendCommand(() -> Ascii.bytes("RONDO"), "SNAPSHOT", "STATUS") != null);
         }

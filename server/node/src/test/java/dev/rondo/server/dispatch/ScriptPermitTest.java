@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class ScriptPermitTest {
     @Test
-    void theNextScriptOfALaneDoesNotOvertakeAThreadThatWaits() throws Exception {
+    void theNextScriptOfAThreadDoesNotOvertakeAThreadThatWaits() throws Exception {
         ScriptPermit permit = new ScriptPermit(NodeRuntime.system(), true);
         assertTrue(permit.tryAcquire(0));
         FutureTask<Boolean> replication = new FutureTask<>(() -> permit.tryAcquire(60_000));

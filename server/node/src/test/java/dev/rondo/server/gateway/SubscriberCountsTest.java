@@ -148,7 +148,7 @@ class SubscriberCountsTest {
         settle();
         gateway.subscriber.subscribe(Kind.CHANNEL, name(1, 1));
         CompletableFuture<?> announced = gateway.counts.whenAnnounced();
-        IntStream.range(0, CountSender.PATIENCE_TICKS).forEach(i -> gateway.counts.tick());
+        IntStream.range(0, CountSender.TIMEOUT_TICKS).forEach(i -> gateway.counts.tick());
         assertTrue(announced.isDone());
         gateway.subscriber.subscribe(Kind.CHANNEL, name(2, 1));
         assertTrue(gateway.counts.whenAnnounced().isDone());

@@ -36,7 +36,7 @@ class FullRaftLogIT {
             ServerProcess node = cluster.node(0);
             assertEquals(OK, node.ask("CONFIG", "SET", "busy-reply-threshold", "100"));
             String delete = "return redis.call('DEL', KEYS[1])";
-            node.ask("EVAL", delete, "1", WRITTEN); // a known script does not need the lane of the endless one
+            node.ask("EVAL", delete, "1", WRITTEN); // a known script does not need the thread of the endless one
             script.queue(List.of("EVAL_RO", "redis.call('GET', KEYS[1]) while true do end", "1", KEPT));
             script.flush();
             String megabyte = "x".repeat(1 << 20);

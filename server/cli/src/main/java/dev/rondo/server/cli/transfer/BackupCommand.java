@@ -104,7 +104,7 @@ public final class BackupCommand {
         }
         try (ClusterLinks links = SOURCE.read(options).links();
                 ProgressBar bar = new ProgressBar("Backing up", err)) {
-            StoredBackup backup = new Backup(NodeRuntime.system(), links, store, name, bar).take(Backup.PATIENCE);
+            StoredBackup backup = new Backup(NodeRuntime.system(), links, store, name, bar).take(Backup.TIMEOUT);
             Backup.announce(NodeRuntime.system(), links, backup.manifest());
             return backup;
         }

@@ -155,10 +155,10 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
         if (!replaces && repeating(() -> client.exists(key))) { // the target may have no room for a second copy
             throw new JedisDataException("BUSYKEY");
         }
-        StagedRestore staged = new StagedRestore("restore", database, key, this::runPatiently);
+        StagedRestore staged = new StagedRestore("restore", database, key, this::runWithRetries);
         try {
             staged.stage(value);
-            runPatiently(staged.restore(expireAtMs, replaces));
+            runWithRetries(staged.restore(expireAtMs, replaces));
         } catch (JedisException e) {
             try {
                 run(staged.cleanUp());
@@ -167,11 +167,11 @@ final class KeyCopier implements RdbFileReader.Visitor, AutoCloseable {
             }
             throw e;
         }
-        runPatiently(staged.cleanUp());
+        runWithRetries(staged.cleanUp());
     }
 
     /** Goes on after a lost connection only with a request that would notice if a failover had lost writes. */
-    private void runPatiently(SourceCommand request) {
+    private void runWithRetries(SourceCommand request) {
         if (!StagedRestore.needsEarlierPieces(request)) {
             repeating(() -> run(request));
             return;

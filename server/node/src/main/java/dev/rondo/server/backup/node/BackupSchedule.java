@@ -101,7 +101,7 @@ public final class BackupSchedule implements AutoCloseable {
     private void backUp(BackupStore store, Instant time) throws IOException, InterruptedException {
         try (ClusterLinks links = new ClusterLinks(THIS_NODE, this::open)) {
             StoredBackup backup = new Backup(runtime, links, store, Retention.scheduledName(time), Progress.NONE)
-                    .take(Backup.PATIENCE);
+                    .take(Backup.TIMEOUT);
             log.info("Backed up {} keys to {}", backup.manifest().keys(), backup.location());
             Backup.announce(runtime, links, backup.manifest());
         }

@@ -226,7 +226,7 @@ final class SnapshotSession implements SnapshotLink {
         if (databases.isInFullSync()) {
             throw new UnavailableException("REPLICAOF has not loaded all keys of its source yet");
         }
-        if (owner.isInDoubt()) {
+        if (owner.mayBeReplaced()) {
             throw new UnavailableException("other nodes may have replaced this one");
         }
         awaitCommit();
@@ -250,7 +250,7 @@ final class SnapshotSession implements SnapshotLink {
         WriteProgress writes = includedWrites;
         long startNs = runtime.nanoTime();
         while (writes == null || !writes.isCommitted()) {
-            if (writes == null || owner.isInDoubt() || runtime.nanoTime() - startNs > MAX_COMMIT_NS) {
+            if (writes == null || owner.mayBeReplaced() || runtime.nanoTime() - startNs > MAX_COMMIT_NS) {
                 throw new UnavailableException("no majority has committed the last writes of the snapshot");
             }
             checkMemory();

@@ -169,7 +169,7 @@ public final class SnapshotSessions {
     }
 
     /** Whether other nodes may have replaced this one. */
-    boolean isInDoubt() {
+    boolean mayBeReplaced() {
         return cluster != null && cluster.isReplica()
                 || node.get()
                         .ownership()

@@ -126,7 +126,7 @@ public final class ClusterAddress {
                 .withMaxMovingSlots(config.get(Config.REBALANCE_SLOTS))
                 .withLostSlots(
                         config.get(Config.LOST_SLOTS).equals("reset") ? LostSlotPolicy.RESET : LostSlotPolicy.WAIT)
-                .withDiskPatience(
+                .withDiskWait(
                         config.get(Config.APPEND_ONLY)
                                 ? TimeUnit.SECONDS.toMillis(config.get(Config.RESTART_TIMEOUT))
                                 : 0)

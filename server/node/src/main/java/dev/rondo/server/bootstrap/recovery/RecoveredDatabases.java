@@ -17,7 +17,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.persistence.snapshot.KeyspaceFile;
-import dev.rondo.server.psync.Following;
+import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -61,7 +61,7 @@ final class RecoveredDatabases implements RecoveredKeys {
     /** Besides changes of keys, the log has the position in the stream of a source. */
     private static CommandTable loggedCommands() {
         List<CommandSpec> all = new ArrayList<>(Commands.ofData(() -> Long.MAX_VALUE));
-        all.add(CommandSpec.command("replicaof", 3).routing(Routing.ONE_NODE).runs(Following::replay));
+        all.add(CommandSpec.command("replicaof", 3).routing(Routing.ONE_NODE).runs(ReplicaOf::replay));
         return new CommandTable(all);
     }
 

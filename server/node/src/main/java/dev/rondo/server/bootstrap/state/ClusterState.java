@@ -13,7 +13,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.scripting.FunctionLibrary;
@@ -52,7 +52,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
     private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final Config config;
-    private final ScriptLanes lanes;
+    private final Scripts scripts;
     private final StateStore store;
     private final StateFile stored;
     private final SharedSettings settings;
@@ -73,7 +73,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
      */
     @SuppressWarnings("NullAway.Init") // users need the table of commands, and the commands need this object
     public ClusterState(
-            ClusterService cluster, Config config, Path folder, ScriptLanes lanes, Consumer<LibraryAnnouncement> aof)
+            ClusterService cluster, Config config, Path folder, Scripts scripts, Consumer<LibraryAnnouncement> aof)
             throws StartException {
         this.runtime = cluster.runtime();
         this.store = new StateStore(runtime::wallMs);
@@ -85,9 +85,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
         }
         this.cluster = cluster;
         this.config = config;
-        this.lanes = lanes;
+        this.scripts = scripts;
         this.settings = new SharedSettings(store, config, cluster::change);
-        this.code = new SharedCode(store, lanes, aof);
+        this.code = new SharedCode(store, scripts, aof);
         this.thread = new StateThread(cluster, folder, stored, store, this::merge, () -> edits.known());
     }
 
@@ -141,7 +141,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
         }
         runtime.join(briefConfirmation());
         if (store.document().sizeBytes(StateKind.LIBRARY) > 0) {
-            lanes.libraryChanges().awaitApplied();
+            scripts.libraryChanges().awaitApplied();
         }
     }
 

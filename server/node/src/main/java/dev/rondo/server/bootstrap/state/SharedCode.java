@@ -1,7 +1,7 @@
 package dev.rondo.server.bootstrap.state;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.scripting.ScriptException;
 import dev.rondo.server.state.StateChange;
@@ -26,15 +26,15 @@ final class SharedCode {
     private static final String FLUSH = "flush";
 
     private final StateStore store;
-    private final ScriptLanes lanes;
+    private final Scripts scripts;
     private final Consumer<LibraryAnnouncement> aof;
-    private final List<LibraryAnnouncement> unpublished = new ArrayList<>(); // confined to the first lane
+    private final List<LibraryAnnouncement> unpublished = new ArrayList<>(); // confined to the first script thread
 
-    SharedCode(StateStore store, ScriptLanes lanes, Consumer<LibraryAnnouncement> aof) {
+    SharedCode(StateStore store, Scripts scripts, Consumer<LibraryAnnouncement> aof) {
         this.store = store;
-        this.lanes = lanes;
+        this.scripts = scripts;
         this.aof = aof;
-        lanes.functions().announceTo(aof.andThen(unpublished::add));
+        scripts.functions().announceTo(aof.andThen(unpublished::add));
     }
 
     /** Adds the changes of the present command to the document. */
@@ -62,7 +62,7 @@ final class SharedCode {
 
     /** Adds the libraries that were loaded from other files. Deletes those that the cluster has deleted long ago. */
     void adoptLoadedLibraries() {
-        List<LibraryAnnouncement> loaded = lanes.functions().announcements();
+        List<LibraryAnnouncement> loaded = scripts.functions().announcements();
         StateDocument document = put(loaded).after();
         for (LibraryAnnouncement each : loaded) {
             if (!each.isDeletion() && document.get(StateKind.LIBRARY, each.name()) == null) {
@@ -85,18 +85,18 @@ final class SharedCode {
         }
         libraries.sort(Map.Entry.comparingByValue());
         libraries.forEach(each -> apply(each.getKey(), each.getValue()));
-        Set<String> scripts = change.names(StateKind.SCRIPT);
-        if (scripts.contains(FLUSH) && change.after().get(StateKind.SCRIPT, FLUSH) != null) {
-            lanes.cache().flushEvaluated();
+        Set<String> digests = change.names(StateKind.SCRIPT);
+        if (digests.contains(FLUSH) && change.after().get(StateKind.SCRIPT, FLUSH) != null) {
+            scripts.cache().flushEvaluated();
         }
-        scripts.stream()
+        digests.stream()
                 .filter(name -> !name.equals(FLUSH))
-                .forEach(sha1 -> followScript(sha1, scripts.contains(FLUSH)));
+                .forEach(sha1 -> followScript(sha1, digests.contains(FLUSH)));
     }
 
     private void apply(String name, StateEntry entry) {
         LibraryAnnouncement change = new LibraryAnnouncement(name, entry.version(), entry.bytes(), true);
-        lanes.libraryChanges().follow(change);
+        scripts.libraryChanges().follow(change);
         aof.accept(change);
     }
 
@@ -104,14 +104,14 @@ final class SharedCode {
         StateEntry entry = store.document().get(StateKind.SCRIPT, sha1);
         if (entry == null) {
             if (isFlush) {
-                lanes.cache().unload(sha1);
+                scripts.cache().unload(sha1);
             } else { // it has made room for newer ones, but clients may still use it
-                lanes.cache().makeEvictable(sha1);
+                scripts.cache().makeEvictable(sha1);
             }
             return;
         }
         try {
-            lanes.cache().define(entry.bytes(), true);
+            scripts.cache().define(entry.bytes(), true);
         } catch (ScriptException e) {
             log.warn("The script {} of another node can't be loaded here: {}", sha1, e.getMessage());
         }

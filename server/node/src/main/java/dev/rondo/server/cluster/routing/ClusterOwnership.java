@@ -78,7 +78,7 @@ public final class ClusterOwnership implements Ownership {
 
     /** The other nodes know these slots from the {@linkplain SlotClaims claim} of this one. */
     @Override
-    public boolean hearsShardChannels(Slot slot) {
+    public boolean getsShardMessages(Slot slot) {
         return takesSubscribersBack(slot) || hasShardSubscribers.test(slot.index());
     }
 

@@ -11,8 +11,8 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
-import dev.rondo.server.psync.Following;
 import dev.rondo.server.psync.ReplicaFeed;
+import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Locale;
@@ -27,11 +27,11 @@ public final class ReplicaOfCommands {
     private static final Pattern HOST = Pattern.compile("[!-~]{1,255}");
 
     private final SnapshotSessions sessions;
-    private final Following following;
+    private final ReplicaOf replicaOf;
     private final ReplicaFeed feed;
 
-    public ReplicaOfCommands(SnapshotSessions sessions, Following following, ReplicaFeed feed) {
-        this.following = following;
+    public ReplicaOfCommands(SnapshotSessions sessions, ReplicaOf replicaOf, ReplicaFeed feed) {
+        this.replicaOf = replicaOf;
         this.feed = feed;
         this.sessions = sessions;
     }
@@ -54,7 +54,7 @@ public final class ReplicaOfCommands {
         return manual(name, 3)
                 .flags(Flag.NO_ASYNC_LOADING)
                 .on(CommandSpec.RunsOn.FUNCTIONS)
-                .aofReplay(Following::replay)
+                .aofReplay(ReplicaOf::replay)
                 .runs(this::replicaOf);
     }
 
@@ -98,7 +98,7 @@ public final class ReplicaOfCommands {
             throw new CommandException(Errors.LOADING);
         }
         if (Arguments.is(call.argument(1), "no") && Arguments.is(call.argument(2), "one")) {
-            following.end(call);
+            replicaOf.end(call);
             call.reply().ok();
             return;
         }
@@ -107,7 +107,7 @@ public final class ReplicaOfCommands {
         if (!HOST.matcher(host).matches()) {
             throw new CommandException("ERR Invalid master host");
         }
-        call.reply().simple(following.follow(call, host, port) ? "OK" : "OK Already connected to specified master");
+        call.reply().simple(replicaOf.follow(call, host, port) ? "OK" : "OK Already connected to specified master");
     }
 
     private void configure(Call call) {

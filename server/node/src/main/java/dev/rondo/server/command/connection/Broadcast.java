@@ -99,7 +99,7 @@ final class Broadcast implements ChangeListener {
                 if (options != null && options.noLoop()) {
                     sendOthers(client, keys);
                 } else {
-                    client.tell(toAll);
+                    client.invalidate(toAll);
                 }
             }
         }
@@ -112,7 +112,7 @@ final class Broadcast implements ChangeListener {
                 }
             });
             if (!others.isEmpty()) {
-                client.tell(new Invalidation(others));
+                client.invalidate(new Invalidation(others));
             }
         }
     }
@@ -196,7 +196,7 @@ final class Broadcast implements ChangeListener {
                 losingSight.set(false);
                 Invalidation everything = new Invalidation(null);
                 for (Map<Key, Prefix> same : byLength.values()) {
-                    same.values().forEach(prefix -> prefix.clients.forEach(client -> client.tell(everything)));
+                    same.values().forEach(prefix -> prefix.clients.forEach(client -> client.invalidate(everything)));
                 }
             });
         }

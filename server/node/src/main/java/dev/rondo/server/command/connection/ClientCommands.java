@@ -326,7 +326,7 @@ public final class ClientCommands {
         if (on && Client.of(call).options().protocol() != 3) {
             throw new CommandException("ERR CLIENT MAINT_NOTIFICATIONS needs RESP3. Send HELLO 3 first.");
         }
-        clients().hearsMoves(Client.of(call), on);
+        clients().wantsMoveNotices(Client.of(call), on);
         call.reply().ok();
     }
 

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Slots may refer to this object after the client has disconnected. So {@link #close} drops the reference to the
  * client.
  *
- * <p>Confined to the client's event loop, apart from the methods of {@link KeyTracker}, {@link #tell} and the getters.
+ * <p>Confined to the client's event loop, apart from the methods of {@link KeyTracker}, {@link #invalidate} and the
+ * getters.
  */
 final class ClientTracking implements Tracking, KeyTracker {
     /** About what a tracked prefix takes besides its bytes. */
@@ -170,7 +171,7 @@ final class ClientTracking implements Tracking, KeyTracker {
                 pending.add(key);
             }
         } else {
-            tell(new Invalidation(List.of(key)));
+            invalidate(new Invalidation(List.of(key)));
         }
     }
 
@@ -178,7 +179,7 @@ final class ClientTracking implements Tracking, KeyTracker {
     public void untracked(List<byte[]> keys) {
         TrackingOptions present = options;
         if (present != null && !present.broadcast()) {
-            tell(new Invalidation(keys));
+            invalidate(new Invalidation(keys));
         }
     }
 
@@ -190,12 +191,12 @@ final class ClientTracking implements Tracking, KeyTracker {
         if (by != null && by == client) {
             pending.add(null);
         } else {
-            tell(new Invalidation(null));
+            invalidate(new Invalidation(null));
         }
     }
 
     /** Sends a message to the client that receives this client's invalidation messages. Any thread may call it. */
-    void tell(Invalidation message) {
+    void invalidate(Invalidation message) {
         Client self = client;
         Client target = self == null ? null : target(self);
         if (target == null) {
@@ -252,7 +253,7 @@ final class ClientTracking implements Tracking, KeyTracker {
             if (inReply) {
                 reply.raw(message.bytes(true));
             } else {
-                tell(message);
+                invalidate(message);
             }
         }
         pending.clear();

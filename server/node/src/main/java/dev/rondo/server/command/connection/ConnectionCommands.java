@@ -212,7 +212,7 @@ public final class ConnectionCommands {
         client.transaction().close();
         client.subscriptions().unsubscribeAll();
         client.tracking().stop();
-        parts.node().get().clients().hearsMoves(client, false);
+        parts.node().get().clients().wantsMoveNotices(client, false);
         client.subscriptions().endMonitoring();
         outputPolicy.apply(client);
         client.options().reset();

@@ -13,9 +13,9 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.LibraryChanges;
-import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.rdb.DumpPayload;
@@ -34,14 +34,14 @@ public final class FunctionCommands {
     private static final String FUNCTION = "function";
     private static final Category[] SCRIPTING = {Category.SCRIPTING};
 
-    private final ScriptLanes lanes;
+    private final Scripts scripts;
     private final SharedState shared;
     private final FunctionLibraries libraries;
 
-    public FunctionCommands(ScriptLanes lanes, SharedState shared) {
+    public FunctionCommands(Scripts scripts, SharedState shared) {
         this.shared = shared;
-        this.lanes = lanes;
-        this.libraries = lanes.functions();
+        this.scripts = scripts;
+        this.libraries = scripts.functions();
     }
 
     public List<CommandSpec> commands() {
@@ -107,7 +107,7 @@ public final class FunctionCommands {
                 .acl(Category.SCRIPTING);
     }
 
-    /** A subcommand that changes the libraries. It runs on the lane that owns them. */
+    /** A subcommand that changes the libraries. It runs on the thread that owns them. */
     private static CommandSpec changing(String name, int arity) {
         return telling(name, arity)
                 .flags(Flag.WRITE)
@@ -249,7 +249,7 @@ public final class FunctionCommands {
     // ---- KILL, LIST, STATS ----
 
     private void kill(Call call) {
-        lanes.kill(true);
+        scripts.kill(true);
         call.reply().ok();
     }
 
@@ -308,7 +308,7 @@ public final class FunctionCommands {
         ReplyWriter reply = call.reply();
         reply.map(2);
         reply.bulk("running_script");
-        ScriptRun run = lanes.presentFunction();
+        ScriptRun run = scripts.presentFunction();
         if (run == null) {
             reply.nullBulk();
         } else {
@@ -349,7 +349,7 @@ public final class FunctionCommands {
 
     private void replay(LibraryChanges.Work change) {
         try {
-            lanes.libraryChanges().run(change);
+            scripts.libraryChanges().run(change);
         } catch (ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());
         }

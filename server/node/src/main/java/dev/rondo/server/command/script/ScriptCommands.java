@@ -14,9 +14,9 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.Routing.ResponsePolicy;
-import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.dispatch.ScriptRun;
 import dev.rondo.server.dispatch.ScriptRunner;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.Script;
@@ -31,12 +31,12 @@ public final class ScriptCommands {
     private static final String SCRIPT = "script";
     private static final Category[] SCRIPTING = {Category.SCRIPTING};
 
-    private final ScriptLanes lanes;
+    private final Scripts scripts;
     private final SharedState shared;
 
-    public ScriptCommands(ScriptLanes lanes, SharedState shared) {
+    public ScriptCommands(Scripts scripts, SharedState shared) {
         this.shared = shared;
-        this.lanes = lanes;
+        this.scripts = scripts;
     }
 
     public List<CommandSpec> commands() {
@@ -121,7 +121,7 @@ public final class ScriptCommands {
     }
 
     private Script define(Call call, byte[] body, boolean stays) {
-        Script known = stays ? null : lanes.cache().find(body);
+        Script known = stays ? null : scripts.cache().find(body);
         if (known != null) {
             return known;
         }
@@ -130,7 +130,7 @@ public final class ScriptCommands {
         }
         call.memory().requireWorkingRoom(BYTES_PER_SOURCE_BYTE * body.length);
         try {
-            return lanes.cache().define(body, stays);
+            return scripts.cache().define(body, stays);
         } catch (ScriptException e) {
             throw new CommandException("ERR " + e.getMessage());
         }
@@ -142,9 +142,9 @@ public final class ScriptCommands {
             throw new CommandException(Errors.NO_SCRIPT);
         }
         int keys = keys(call);
-        Script script = lanes.cache().find(Ascii.string(sha1));
+        Script script = scripts.cache().find(Ascii.string(sha1));
         if (script == null) {
-            byte[] source = lanes.cache().source(Ascii.string(sha1));
+            byte[] source = scripts.cache().source(Ascii.string(sha1));
             if (source == null) {
                 throw new CommandException(Errors.NO_SCRIPT);
             }
@@ -188,12 +188,12 @@ public final class ScriptCommands {
     private void exists(Call call) {
         call.reply().array(call.count() - 2);
         for (int i = 2; i < call.count(); i++) {
-            call.reply().integer(lanes.cache().source(Ascii.string(call.argument(i))) == null ? 0 : 1);
+            call.reply().integer(scripts.cache().source(Ascii.string(call.argument(i))) == null ? 0 : 1);
         }
     }
 
     private void show(Call call) {
-        byte[] source = lanes.cache().source(Ascii.string(call.argument(2)));
+        byte[] source = scripts.cache().source(Ascii.string(call.argument(2)));
         if (source == null) {
             throw new CommandException("NOSCRIPT No matching script.");
         }
@@ -206,13 +206,13 @@ public final class ScriptCommands {
         if (call.count() > 2 && !known) {
             throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
-        lanes.cache().flush();
+        scripts.cache().flush();
         shared.scriptsFlushed(Client.of(call));
         call.reply().ok();
     }
 
     private void kill(Call call) {
-        lanes.kill(false);
+        scripts.kill(false);
         call.reply().ok();
     }
 

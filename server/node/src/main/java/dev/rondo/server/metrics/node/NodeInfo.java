@@ -13,7 +13,7 @@ import dev.rondo.server.dispatch.AllocatorStats;
 import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.MemoryUse;
@@ -251,7 +251,7 @@ public final class NodeInfo {
         long peak = Math.max(memory.peakBytes(), used);
         long resident = runtime.process().residentBytes();
         long heap = runtime.heap().usedBytes();
-        ScriptLanes scripts = node.get().scripts();
+        Scripts scripts = node.get().scripts();
         text.bytes("used_memory", used)
                 .bytes("used_memory_rss", resident)
                 .bytes("used_memory_peak", peak)

@@ -395,7 +395,7 @@ public final class PeerStream implements AutoCloseable {
             }
         } catch (RuntimeException | Error e) { // a part of a message may be lost
             log.error("The stream to {} fails", peer.hex(), e);
-            breakOff("internal error: " + e);
+            failWithoutThread("internal error: " + e);
         }
         return isLingering ? settings.lingerNs() : 0;
     }
@@ -403,7 +403,7 @@ public final class PeerStream implements AutoCloseable {
     /** Sends one message if there is something to send and the peer has acknowledged enough. */
     private boolean sendNext() {
         if (refused) {
-            breakOff("it could not be followed");
+            failWithoutThread("it could not be followed");
             return true;
         }
         if (sent - acknowledged >= settings.unacknowledgedBytes()) {
@@ -427,7 +427,7 @@ public final class PeerStream implements AutoCloseable {
             }
         }
         if (isTooSlow) {
-            breakOff("it did not keep up: " + backlog() + " bytes waited");
+            failWithoutThread("it did not keep up: " + backlog() + " bytes waited");
             return true;
         } else if (message == null) {
             return probe(needed);
@@ -452,7 +452,7 @@ public final class PeerStream implements AutoCloseable {
         sent += size - HEADER_BYTES;
         sentAtNs = settings.runtime().nanoTime();
         if (!transport.send(message, size)) {
-            breakOff("it is not reachable");
+            failWithoutThread("it is not reachable");
         }
     }
 
@@ -489,7 +489,7 @@ public final class PeerStream implements AutoCloseable {
                         && (overflowed || !full.isEmpty() || tailSize > HEADER_BYTES);
     }
 
-    private void breakOff(String reason) {
+    private void failWithoutThread(String reason) {
         if (!closed) {
             close();
             breakListener.broken(this, reason);

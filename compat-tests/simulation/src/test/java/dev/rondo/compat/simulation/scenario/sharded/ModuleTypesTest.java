@@ -185,7 +185,7 @@ class ModuleTypesTest {
         try (ClusterLinks links = new ClusterLinks(first.address(), opener);
                 BackupStore store = BackupStore.open("backups", fileOf(tool, "/"))) {
             new Backup(simulation.runtime(), links, store, "backup", Progress.NONE)
-                    .take(Backup.PATIENCE)
+                    .take(Backup.TIMEOUT)
                     .read(new DataTypes(TestHooks.NONE.types()), restore, Progress.NONE);
         }
         samples.check(client);

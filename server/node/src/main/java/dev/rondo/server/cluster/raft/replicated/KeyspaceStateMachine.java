@@ -11,7 +11,7 @@ import dev.rondo.runtime.Guard;
 import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,7 +49,7 @@ final class KeyspaceStateMachine implements StateMachine {
     private final GroupParts parts;
     private final ReplicatedState state;
     private final KeyspaceLog log;
-    private final ScriptLanes scripts;
+    private final Scripts scripts;
     private final Watchdog watchdog;
     private final Runnable progress;
     private final LongAdder droppedRecords = new LongAdder();
@@ -71,7 +71,7 @@ final class KeyspaceStateMachine implements StateMachine {
 
     /** @param progress wakes the replies that wait */
     KeyspaceStateMachine(
-            GroupParts parts, ReplicatedState state, ScriptLanes scripts, Watchdog watchdog, Runnable progress) {
+            GroupParts parts, ReplicatedState state, Scripts scripts, Watchdog watchdog, Runnable progress) {
         this.parts = parts;
         this.state = state;
         this.log = state.log();

@@ -4,7 +4,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.runtime.Guard;
 import dev.rondo.server.cluster.raft.GroupParts;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ final class PrimaryChores {
 
     private final GroupParts parts;
     private final ReplicatedState state;
-    private final ScriptLanes scripts;
+    private final Scripts scripts;
     private final RepairSender repairs;
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private final Runnable progress;
@@ -39,7 +39,7 @@ final class PrimaryChores {
     private long bytesBeforeFull;
 
     /** @param progress lets the writes go on that have waited for a repair */
-    PrimaryChores(GroupParts parts, ReplicatedState state, ScriptLanes scripts, Runnable progress) {
+    PrimaryChores(GroupParts parts, ReplicatedState state, Scripts scripts, Runnable progress) {
         this.progress = progress;
         this.parts = parts;
         this.state = state;

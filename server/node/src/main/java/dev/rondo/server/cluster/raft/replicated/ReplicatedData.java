@@ -19,7 +19,7 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.Quarantine;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
@@ -65,7 +65,7 @@ public final class ReplicatedData implements GroupData {
     public record Commands(
             Supplier<CommandTable> table,
             CommandStats stats,
-            ScriptLanes scripts,
+            Scripts scripts,
             PauseGate pauseGate,
             Watchdog watchdog) {}
 

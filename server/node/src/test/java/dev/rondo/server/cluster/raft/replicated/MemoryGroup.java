@@ -39,7 +39,7 @@ import dev.rondo.server.commit.Condition;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.dispatch.Quarantine;
-import dev.rondo.server.dispatch.ScriptLanes;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -171,7 +171,7 @@ final class MemoryGroup {
 
     final class Node implements GroupStore, SlotStateMachine.Listener {
         final Databases databases = new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, BuiltIns.TYPES);
-        final ScriptLanes scripts = new ScriptLanes(NodeRuntime.system(), () -> fail("no script runs"), false, () -> 0);
+        final Scripts scripts = new Scripts(NodeRuntime.system(), () -> fail("no script runs"), false, () -> 0);
         final ServedGroups served = new ServedGroups();
         final PauseGate pauseGate = new PauseGate();
         final ReplicatedData data;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What clients of a cluster are told while a script does not end. */
-class ScriptLanesTest {
+class ScriptThreadsTest {
     private final PlainNode node = new PlainNode(PlainNode.clusterOfOne("busy-reply-threshold", "100"));
     private final WireClient client = node.connect();
 
@@ -28,7 +28,7 @@ class ScriptLanesTest {
     }
 
     @Test
-    void whoNeedsTheFirstLaneIsToldThatItIsBusy() {
+    void whoNeedsTheFirstThreadIsToldThatItIsBusy() {
         assertEquals(1L, client.call("EVAL", "return 1", "0"));
         WireClient endless = node.connect();
         endless.send("EVAL", "redis.call('GET', KEYS[1]) while true do end", "1", "k");
@@ -46,18 +46,18 @@ class ScriptLanesTest {
     }
 
     @Test
-    void aSmallScriptIsLoadedWithoutALane() {
-        Set<Thread> before = lanes();
+    void aSmallScriptIsLoadedWithoutAThread() {
+        Set<Thread> before = scriptThreads();
         assertInstanceOf(String.class, client.call("SCRIPT", "LOAD", "return 1"));
         assertInstanceOf(String.class, client.call("SCRIPT", "LOAD", "return a" + "()".repeat(500)));
         assertInstanceOf(WireClient.Err.class, client.call("SCRIPT", "LOAD", "return " + "(".repeat(1000)));
-        assertTrue(before.containsAll(lanes()));
+        assertTrue(before.containsAll(scriptThreads()));
 
         assertInstanceOf(String.class, client.call("SCRIPT", "LOAD", "return 1" + " ".repeat(10_000)));
-        assertFalse(before.containsAll(lanes()));
+        assertFalse(before.containsAll(scriptThreads()));
     }
 
-    private static Set<Thread> lanes() {
+    private static Set<Thread> scriptThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().contains("scripts-"))
                 .collect(Collectors.toSet());

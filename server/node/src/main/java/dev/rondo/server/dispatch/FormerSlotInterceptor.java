@@ -5,8 +5,8 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.resp.ReplyWriter;
 
 /** Lets other nodes answer for slots that have left this one. Belongs to one event loop. */
-public interface FormerSlotDetour {
-    FormerSlotDetour NONE = new FormerSlotDetour() {
+public interface FormerSlotInterceptor {
+    FormerSlotInterceptor NONE = new FormerSlotInterceptor() {
         @Override
         public void noteRequest(Client client, CommandSpec spec) {
             // No slot ever leaves.
@@ -18,12 +18,12 @@ public interface FormerSlotDetour {
         }
 
         @Override
-        public void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        public void intercept(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
             throw new IllegalStateException("no slot ever leaves");
         }
 
         @Override
-        public boolean takesRead(Client client, CommandSpec spec, byte[][] arguments) {
+        public boolean interceptsRead(Client client, CommandSpec spec, byte[][] arguments) {
             return false;
         }
     };
@@ -35,8 +35,8 @@ public interface FormerSlotDetour {
     boolean isNeeded(Client client, CommandSpec spec, byte[][] arguments);
 
     /** Answers or suspends the request. */
-    void take(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply);
+    void intercept(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply);
 
     /** Called for each command of a client that has sent READONLY. Returns true if it has suspended the request. */
-    boolean takesRead(Client client, CommandSpec spec, byte[][] arguments);
+    boolean interceptsRead(Client client, CommandSpec spec, byte[][] arguments);
 }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * REPLICAOF: makes a single or replicated server follow a Redis or Valkey. The {@link Source} is a part of the data.
  * Whichever node is the primary keeps a {@link SourceSession} for it. Thread-safe.
  */
-public final class Following implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Following.class);
+public final class ReplicaOf implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaOf.class);
     public static final long TICK_MS = 100;
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
     private static final byte[] REPLICAOF = Ascii.bytes("REPLICAOF");
@@ -62,7 +62,7 @@ public final class Following implements AutoCloseable {
     private boolean isClosed; // guarded by this
 
     /** @param folder the data folder of the node */
-    public Following(NodeParts parts, Host host, ReplicaFeed feed, Path folder) {
+    public ReplicaOf(NodeParts parts, Host host, ReplicaFeed feed, Path folder) {
         this.runtime = parts.runtime();
         this.failures = new RateLimitedWarning(runtime, log, "The link to the source has failed");
         this.heardAtNs = runtime.nanoTime();

@@ -1,8 +1,8 @@
 package dev.rondo.server.dispatch;
 
-/** A task for a script lane. */
+/** A task for a script thread. */
 @FunctionalInterface
-interface LaneTask {
+interface ScriptTask {
     void runOn(ScriptRunner runner);
 
     /** Called if {@link #runOn} has failed. */

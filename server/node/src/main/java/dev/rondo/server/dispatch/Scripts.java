@@ -36,26 +36,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs scripts. Short scripts run on the event loop of their client, on the {@link ScriptRunner} of that event loop.
- * All other scripts run on threads of their own, called lanes, which start with the first script:
+ * All other scripts run on threads of their own, called threads, which start with the first script:
  *
  * <ul>
- *   <li>A server without a cluster has one lane. Only one script runs at a time, because nobody knows in advance which
- *       keys a script uses.
- *   <li>In a cluster, the first lane runs functions, transactions with scripts, and scripts that touch several slots or
- *       run for the first time. This separates scripts that could need each other's slots. The other lanes run scripts
- *       that have touched only one slot so far.
+ *   <li>A server without a cluster has one thread. Only one script runs at a time, because nobody knows in advance
+ *       which keys a script uses.
+ *   <li>In a cluster, the first script thread runs functions, transactions with scripts, and scripts that touch several
+ *       slots or run for the first time. This separates scripts that could need each other's slots. The other threads
+ *       run scripts that have touched only one slot so far.
  * </ul>
  *
  * <p>Thread-safe.
  */
-public final class ScriptLanes {
+public final class Scripts {
     private static final int MIN_LANES = 2;
     private static final int MAX_LANES = 8;
     /** Number of requests in a queue that are looked at, so that a long queue costs little. */
     private static final int MAX_SEEN = 100;
     /** Maximum number of runners for scripts that have left their event loops, in addition to one for each core. */
     private static final int MAX_MOVED = 16;
-    /** An event loop compiles a script up to this size itself. That is faster than the way to a lane and back. */
+    /**
+     * An event loop compiles a script up to this size itself. That is faster than the way to a script thread and back.
+     */
     private static final int MAX_INLINE_SOURCE_BYTES = 1024;
 
     /** Stack size of script threads. Deeply nested values are read and written recursively. */
@@ -63,7 +65,7 @@ public final class ScriptLanes {
 
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
-    private static final Logger log = LoggerFactory.getLogger(ScriptLanes.class);
+    private static final Logger log = LoggerFactory.getLogger(Scripts.class);
 
     private final NodeRuntime runtime;
     private final Supplier<Node> node;
@@ -73,17 +75,17 @@ public final class ScriptLanes {
     private final FunctionLibraries libraries;
     private final LibraryChanges libraryChanges;
     /** Contains at most one request of each connection. */
-    private final BlockingQueue<LaneTask> others = new LinkedBlockingQueue<>();
+    private final BlockingQueue<ScriptTask> others = new LinkedBlockingQueue<>();
 
-    private final BlockingQueue<LaneTask> first = new LinkedBlockingQueue<>();
-    private volatile List<ScriptRunner> lanes = List.of(); // the first lane has the functions
-    private final List<ScriptRunner> runners = new CopyOnWriteArrayList<>(); // of the lanes and the event loops
+    private final BlockingQueue<ScriptTask> first = new LinkedBlockingQueue<>();
+    private volatile List<ScriptRunner> lanes = List.of(); // the first script thread has the functions
+    private final List<ScriptRunner> runners = new CopyOnWriteArrayList<>(); // of the threads and the event loops
     private final Queue<ScriptRunner> idle = new ConcurrentLinkedQueue<>(); // back from a moved script
     private final List<Worker> threads = new ArrayList<>(); // guarded by this
     private volatile boolean closed; // changed under the monitor of this
 
     /** Starts no thread yet. After {@code thresholdMs}, a script is overdue and other clients stop waiting for it. */
-    public ScriptLanes(NodeRuntime runtime, Supplier<Node> node, boolean isCluster, LongSupplier thresholdMs) {
+    public Scripts(NodeRuntime runtime, Supplier<Node> node, boolean isCluster, LongSupplier thresholdMs) {
         this.runtime = runtime;
         this.permit = new ScriptPermit(runtime, !isCluster);
         this.node = node;
@@ -97,7 +99,7 @@ public final class ScriptLanes {
         return cache;
     }
 
-    /** The libraries of functions, which the first lane loads and calls. */
+    /** The libraries of functions, which the first script thread loads and calls. */
     public FunctionLibraries functions() {
         return libraries;
     }
@@ -118,7 +120,7 @@ public final class ScriptLanes {
 
     // ---- requests ----
 
-    /** Queues a request for a lane. Its client is already suspended. */
+    /** Queues a request for a script thread. Its client is already suspended. */
     void submit(ScriptRequest request) {
         if (lanes.isEmpty()) {
             start();
@@ -132,9 +134,9 @@ public final class ScriptLanes {
     }
 
     /**
-     * Queues a request for the first lane, because its script turned out to need that lane.
+     * Queues a request for the first script thread, because its script turned out to need that thread.
      *
-     * @return the error if the first lane can't take the request; null if it has taken it
+     * @return the error if the first script thread can't take the request; null if it has taken it
      */
     @Nullable String moveToFirst(ScriptRequest request) {
         String refusal = refusal(CommandSpec.RunsOn.FUNCTIONS);
@@ -144,7 +146,7 @@ public final class ScriptLanes {
         return refusal;
     }
 
-    /** Whether the runner belongs to the first lane, which also runs scripts without a known behavior. */
+    /** Whether the runner belongs to the first script thread, which also runs scripts without a known behavior. */
     boolean isFirst(ScriptRunner runner) {
         return !lanes.isEmpty() && lanes.get(0) == runner;
     }
@@ -181,12 +183,12 @@ public final class ScriptLanes {
             return request.arguments()[2].length <= MAX_INLINE_SOURCE_BYTES;
         }
         Script script = request.script(cache);
-        return script != null && script.habits().isShort();
+        return script != null && script.profile().isShort();
     }
 
     /** Continues a script that leaves its event loop, on a new thread and with the same runner. */
     void proceed(ScriptRunner runner, ScriptRequest request) {
-        LaneTask rest = new LaneTask() {
+        ScriptTask rest = new ScriptTask() {
             @Override
             public void runOn(ScriptRunner same) {
                 same.proceed();
@@ -204,17 +206,17 @@ public final class ScriptLanes {
             });
         } catch (RuntimeException | Error e) {
             Guard.tell(log, "A script can't leave its event loop", e);
-            run(ScriptRunner::breakOff, runner);
+            run(ScriptRunner::failWithoutThread, runner);
             idle.add(runner);
         }
     }
 
     /**
-     * A request that could not run on its event loop. The lane waits until the other script has ended, which may run in
-     * another thread. Then the request returns to its event loop. It runs on the lane if other requests wait for the
-     * lane, because they would begin before the event loop can.
+     * A request that could not run on its event loop. The thread waits until the other script has ended, which may run
+     * in another thread. Then the request returns to its event loop. It runs on the thread if other requests wait for
+     * the thread, because they would begin before the event loop can.
      */
-    private final class Returning implements LaneTask {
+    private final class Returning implements ScriptTask {
         private final ScriptRequest request;
 
         Returning(ScriptRequest request) {
@@ -238,7 +240,7 @@ public final class ScriptLanes {
         addToFirst(new Returning(request));
     }
 
-    private void addToFirst(LaneTask task) {
+    private void addToFirst(ScriptTask task) {
         if (lanes.isEmpty()) {
             start();
         }
@@ -249,9 +251,9 @@ public final class ScriptLanes {
         return runtime.spawn(ThreadOptions.named(name).withStack(STACK_BYTES), work);
     }
 
-    // ---- lanes ----
+    // ---- threads ----
 
-    private void serve(BlockingQueue<LaneTask> queue, ScriptRunner runner) {
+    private void serve(BlockingQueue<ScriptTask> queue, ScriptRunner runner) {
         try {
             while (true) {
                 run(requireNonNull(runtime.poll(queue, Waits.FOREVER)), runner);
@@ -261,9 +263,9 @@ public final class ScriptLanes {
         }
     }
 
-    /** Runs a task. An exception ends only this task, not the lane. */
-    private static void run(LaneTask task, ScriptRunner runner) {
-        if (!Guard.run(log, "A task of a script lane failed", () -> task.runOn(runner))) {
+    /** Runs a task. An exception ends only this task, not the thread. */
+    private static void run(ScriptTask task, ScriptRunner runner) {
+        if (!Guard.run(log, "A task of a script thread failed", () -> task.runOn(runner))) {
             Guard.run(log, "A failed script can't give back what it keeps", runner::release);
             Guard.run(log, "The client of a failed script can't be disconnected", task::failed);
         }
@@ -315,7 +317,7 @@ public final class ScriptLanes {
         List<ScriptRunner> started = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             ScriptRunner runner = addRunner(of);
-            BlockingQueue<LaneTask> queue = i == 0 ? first : others;
+            BlockingQueue<ScriptTask> queue = i == 0 ? first : others;
             threads.add(start("scripts-" + i, () -> serve(queue, runner)));
             started.add(runner);
         }
@@ -329,14 +331,14 @@ public final class ScriptLanes {
                 : all.subList(0, 1);
     }
 
-    /** Returns the error if all lanes for the request are busy with overdue scripts; null if one can take it. */
+    /** Returns the error if all threads for the request are busy with overdue scripts; null if one can take it. */
     @Nullable String refusal(ScriptRequest request) {
         return refusal(isForFirst(request) ? CommandSpec.RunsOn.FUNCTIONS : CommandSpec.RunsOn.SCRIPTS);
     }
 
     private @Nullable String refusal(CommandSpec.RunsOn runsOn) {
         if (permit.isNeeded()) {
-            return busyError(); // of the only script, on a lane or on its way there from an event loop
+            return busyError(); // of the only script, on a script thread or on its way there from an event loop
         }
         ScriptRun last = null;
         for (ScriptRunner each : lanesFor(runsOn)) {
@@ -378,7 +380,7 @@ public final class ScriptLanes {
     public void tick() {
         overdue().forEach(ScriptRun::releaseWaiting);
         for (ScriptRunner runner : runners) {
-            runner.lookIfInline();
+            runner.interruptIfInlineTooLong();
         }
         if (!lanes.isEmpty()) {
             sendBack(CommandSpec.RunsOn.FUNCTIONS, first);
@@ -386,13 +388,13 @@ public final class ScriptLanes {
         }
     }
 
-    private void sendBack(CommandSpec.RunsOn runsOn, BlockingQueue<LaneTask> queue) {
+    private void sendBack(CommandSpec.RunsOn runsOn, BlockingQueue<ScriptTask> queue) {
         if (queue.isEmpty() || refusal(runsOn) == null) {
             return;
         }
-        List<LaneTask> waiting = new ArrayList<>();
+        List<ScriptTask> waiting = new ArrayList<>();
         queue.drainTo(waiting);
-        for (LaneTask task : waiting) {
+        for (ScriptTask task : waiting) {
             if (task instanceof ScriptRequest request) {
                 request.retryLater();
             } else if (task instanceof Returning returning) {
@@ -480,14 +482,14 @@ public final class ScriptLanes {
     /**
      * Ends all scripts. No further script can begin.
      *
-     * @param patience how long to wait for scripts that have begun to write
+     * @param timeout how long to wait for scripts that have begun to write
      * @return false if one of them was aborted. Then the keys have only some of its changes, and no snapshot can begin
      */
-    public boolean close(Duration patience) {
+    public boolean close(Duration timeout) {
         synchronized (this) {
             closed = true;
         }
-        long endNs = runtime.nanoTime() + patience.toNanos();
+        long endNs = runtime.nanoTime() + timeout.toNanos();
         boolean isWhole = true;
         for (ScriptRunner runner : runners) {
             ScriptRun run = runner.present();

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The first pass over a source's RDB file. It decodes one value at a time, and learns all that could keep the file from
  * loading. For one thread and one file.
  */
-final class SnapshotSurvey implements RdbFileReader.Visitor {
+final class SnapshotPrescan implements RdbFileReader.Visitor {
     /** The sizes of a value that must go in pieces. */
     record LargeValue(long encodedBytes, long memoryBytes) {}
 
@@ -42,7 +42,7 @@ final class SnapshotSurvey implements RdbFileReader.Visitor {
     private long start;
     private long expandedBytes;
 
-    SnapshotSurvey(MemoryUse memory) {
+    SnapshotPrescan(MemoryUse memory) {
         this.roomBytes = memory.clientLimitBytes();
         this.isBesideKeys = memory.dataBytes() > StagedRestore.MAX_WHOLE_BYTES;
     }

@@ -8,7 +8,7 @@ import io.netty.channel.epoll.EpollIoOps;
  * Keeps a socket registered with epoll while it waits for no event. Netty 4.2.21 deletes the registration then, and
  * fails when it modifies it later. A client that has closed its sending side would lose its last replies.
  */
-record LastingRegistration(IoRegistration actual) implements IoRegistration {
+record PersistentRegistration(IoRegistration actual) implements IoRegistration {
 
     /** Epoll always reports errors. With EPOLLET it reports each of them only once, so the loop does not spin. */
     @Override

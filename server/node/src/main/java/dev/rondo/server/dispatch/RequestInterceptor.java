@@ -6,9 +6,9 @@ import dev.rondo.server.resp.ReplyWriter;
 
 /** Lets another node answer a request. The {@link Dispatcher} asks after it has checked login and permission. */
 @FunctionalInterface
-public interface Detour {
-    Detour NONE = (client, spec, arguments, reply) -> false;
+public interface RequestInterceptor {
+    RequestInterceptor NONE = (client, spec, arguments, reply) -> false;
 
     /** Returns true if it has answered or suspended the request. */
-    boolean takes(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply);
+    boolean intercepts(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply);
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param channels how it uses channels
  * @param databases which databases it uses
  */
-public record CommandFacts(
+public record CommandMetadata(
         int id,
         String name,
         Set<String> categories,

@@ -5,12 +5,10 @@ import dev.rondo.runtime.TaskQueue;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.DeferredCommand;
 import dev.rondo.server.command.Faults;
+import dev.rondo.server.net.Connection;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes long descriptions of the node, such as the reply to INFO, on a thread of its own. Clients ask for them too
@@ -26,8 +24,6 @@ public final class SlowReplyExecutor implements AutoCloseable {
 
     /** About what an argument takes besides its bytes. */
     private static final int ARGUMENT_BYTES = 24;
-
-    private static final Logger log = LoggerFactory.getLogger(SlowReplyExecutor.class);
 
     private final NodeRuntime runtime;
     private final ExecutorService thread;
@@ -93,11 +89,8 @@ public final class SlowReplyExecutor implements AutoCloseable {
             long startNs = runtime.nanoTime();
             Consumer<ReplyWriter> answer = Faults.replyOf(late.arguments(), this::write);
             long tookNs = runtime.nanoTime() - startNs;
-            try {
-                Client.of(late.caller()).connection().execute(() -> deliver(answer, tookNs));
-            } catch (RejectedExecutionException e) {
-                log.debug("The node stops, and its clients are gone", e);
-            }
+            Connection.unlessStopped(
+                    () -> Client.of(late.caller()).connection().execute(() -> deliver(answer, tookNs)));
         }
 
         /** Writes the report, and returns what is left to do for the event loop. */

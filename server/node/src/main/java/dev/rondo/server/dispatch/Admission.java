@@ -173,7 +173,7 @@ final class Admission {
         }
         return spec.is(Flag.WRITE)
                 || spec.is(Flag.MAY_REPLICATE)
-                        && !node.scripts().declaresNoWrites(new ScriptRequest(client, spec, arguments, spec.runsOn()));
+                        && !new ScriptRequest(client, spec, arguments, spec.runsOn()).declaresNoWrites(node.scripts());
     }
 
     private boolean awaitsSnapshot(Client client, CommandSpec spec, byte[][] arguments) {

@@ -21,18 +21,16 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.net.Connection;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs requests of a cluster whose keys are in several slots, if the commit mode allows that. The slots are reserved
@@ -40,7 +38,6 @@ import org.slf4j.LoggerFactory;
  * Confined to an event loop, like its clients.
  */
 final class CrossSlotRunner {
-    private static final Logger log = LoggerFactory.getLogger(CrossSlotRunner.class);
 
     /** Writes the late reply to a client, when a majority has these commits. */
     @FunctionalInterface
@@ -61,19 +58,13 @@ final class CrossSlotRunner {
     private final LateReply lateReply;
     private final SlotLocks locks = new SlotLocks();
 
-    CrossSlotRunner(
-            Node node,
-            Call call,
-            Execution execution,
-            Admission admission,
-            TransactionRunner runner,
-            LateReply lateReply) {
+    CrossSlotRunner(CommandContext context, LateReply lateReply) {
+        this.node = context.node();
         this.runtime = node.runtime();
-        this.node = node;
-        this.call = call;
-        this.execution = execution;
-        this.admission = admission;
-        this.runner = runner;
+        this.call = context.call();
+        this.execution = context.execution();
+        this.admission = context.admission();
+        this.runner = context.transactions();
         this.lateReply = lateReply;
     }
 
@@ -171,7 +162,8 @@ final class CrossSlotRunner {
             request.refuse(Errors.BEHIND_ANOTHER, reply);
             return;
         }
-        String refusal = request.isForScriptThread() ? node.scripts().refusal(request.asScriptRequest(null)) : null;
+        String refusal =
+                request.isForScriptThread() ? node.scripts().threads().refusal(request.asScriptRequest(null)) : null;
         if (refusal != null) {
             execution.reject(client, request.spec, reply, refusal);
             return;
@@ -245,7 +237,7 @@ final class CrossSlotRunner {
                 pieces = reply == null ? List.of() : reply;
                 done.accept(reply != null);
             };
-            submit(() -> client.connection().execute(() -> {
+            Connection.unlessStopped(() -> client.connection().execute(() -> {
                 if (client.isGone()) {
                     ended.accept(null);
                     return;
@@ -278,15 +270,8 @@ final class CrossSlotRunner {
         }
 
         private void answer(CommitLedger.@Nullable PendingCommits commits, Consumer<ReplyWriter> answer) {
-            submit(() -> client.connection().resumeAnswered(late -> lateReply.write(client, late, commits, answer)));
-        }
-
-        private void submit(Runnable submission) {
-            try {
-                submission.run();
-            } catch (RejectedExecutionException e) {
-                log.debug("The node stops, and its clients are gone", e);
-            }
+            Connection.unlessStopped(
+                    () -> client.connection().resumeAnswered(late -> lateReply.write(client, late, commits, answer)));
         }
     }
 
@@ -305,14 +290,14 @@ final class CrossSlotRunner {
         ScriptRequest script = request.isForScriptThread() && !isTouched
                 ? request.asScriptRequest(new ScriptRequest.Copies(copies, request.keys, isFull, ended))
                 : null;
-        String busy = script == null ? null : node.scripts().refusal(script);
+        String busy = script == null ? null : node.scripts().threads().refusal(script);
         String refusal = isFull && request.grows() ? Errors.OUT_OF_MEMORY : busy;
         if (refusal != null) {
             execution.reject(request.client, request.spec, reply, refusal);
             execution.countError(reply);
         } else if (script != null) {
             request.client.request().entersScriptThread(script);
-            node.scripts().submit(script);
+            node.scripts().threads().submit(script);
             return;
         }
         reply.budget(node.databases().memory());

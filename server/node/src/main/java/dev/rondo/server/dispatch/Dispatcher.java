@@ -22,7 +22,6 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyspacePass;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Databases;
@@ -38,11 +37,8 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes each request through the same steps: known command, arity, authentication, permission, subscriber mode, pause,
@@ -60,7 +56,6 @@ import org.slf4j.LoggerFactory;
  * @see <a href="https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/">for the redirections</a>
  */
 public final class Dispatcher implements ClientDispatcher, RequestHandler {
-    private static final Logger log = LoggerFactory.getLogger(Dispatcher.class);
 
     private final NodeRuntime runtime;
     private final Node node;
@@ -69,11 +64,10 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private final Databases databases;
     private final Ownership ownership;
     private final AccessControl access;
-    private final CommandStats.Shard stats;
     private final Call call;
     private final @Nullable HeldReplies held;
     private final KeyWaits waits;
-    private final SlotLocks locks = new SlotLocks();
+    private final SlotLocks locks;
     private final Prefetcher prefetcher = new Prefetcher();
     private final Execution execution;
     private final Admission admission;
@@ -99,17 +93,17 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         this.databases = node.databases();
         this.ownership = node.ownership();
         this.access = node.access();
-        this.stats = node.commandStats().newShard();
+        CommandStats.Shard stats = node.commandStats().newShard();
         this.held = HeldReplies.of(node.commitMode(), runtime::nanoTime, this::countError);
-        CommitPath path = held == null ? node.commitMode().path() : held.ledger();
-        this.call = new Call(databases, path, stats, runtime.newRandom(), node.events(), ownership.isCluster());
-        call.access(access);
-        this.execution = new Execution(node, call);
-        this.admission = new Admission(node, execution);
-        this.waits = new KeyWaits(this::answerLate, node, call, admission, held == null ? null : held.ledger());
+        CommandContext context = CommandContext.of(node, stats, held == null ? null : held.ledger(), this::answerLate);
+        this.call = context.call();
+        this.execution = context.execution();
+        this.admission = context.admission();
+        this.waits = context.waits();
+        this.locks = context.locks();
+        this.transactions = context.transactions();
         call.blocker(waits::block);
-        this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
-        this.crossSlots = new CrossSlotRunner(node, call, execution, admission, transactions, this::answerLate);
+        this.crossSlots = new CrossSlotRunner(context, this::answerLate);
         this.scripts = new ScriptStarter(node, execution, held);
         this.order = new RequestOrder(commands, execution);
     }
@@ -536,12 +530,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         if (pieces == null) {
             return;
         }
-        try {
-            client.connection()
-                    .resumeAnswered(late -> answerLate(client, late, commits, writer -> pieces.forEach(writer::raw)));
-        } catch (RejectedExecutionException e) {
-            log.debug("The node stops, and its clients are gone", e);
-        }
+        Connection.unlessStopped(() -> client.connection()
+                .resumeAnswered(late -> answerLate(client, late, commits, writer -> pieces.forEach(writer::raw))));
     }
 
     // ---- single commands ----

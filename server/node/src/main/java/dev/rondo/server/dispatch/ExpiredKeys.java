@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
@@ -20,15 +19,9 @@ public final class ExpiredKeys implements Expirer.Removal {
     private final ReplyWriter noReply = new ReplyWriter(0);
 
     public ExpiredKeys(Node node) {
-        NodeRuntime runtime = node.runtime();
         this.node = node;
         databases = node.databases();
-        call = new Call(
-                databases,
-                node.commitMode().path(),
-                node.commandStats().newShard(),
-                runtime.newRandom(),
-                node.events());
+        call = node.newCall();
     }
 
     @Override

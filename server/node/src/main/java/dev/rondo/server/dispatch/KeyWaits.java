@@ -20,12 +20,12 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.net.Connection;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -176,11 +176,8 @@ final class KeyWaits {
 
     /** Runs a task on the client's event loop, with no slot locked. */
     void schedule(Client client, Runnable task) {
-        try {
-            client.connection().execute(() -> Guard.run(log, "Those who wait for keys can't be served", task));
-        } catch (RejectedExecutionException e) {
-            log.debug("The node stops, and its clients are gone", e);
-        }
+        Connection.unlessStopped(() ->
+                client.connection().execute(() -> Guard.run(log, "Those who wait for keys can't be served", task)));
     }
 
     /** Called after the role of a slot has changed. Ends the wait with MOVED or CLUSTERDOWN if necessary. */

@@ -61,15 +61,21 @@ public record Node(
      * paused, or while another node may have replaced it without its knowledge.
      */
     boolean mayRemoveKeys() {
-        return pauseGate.isOpen()
-                && !databases.isReadOnly()
-                && !ownership.lease().isOver(runtime.nanoTime(), clock.nowMs());
+        return pauseGate.isOpen() && !databases.isReadOnly() && !isLeaseOver();
+    }
+
+    /** Whether another node may have replaced this one by now. */
+    public boolean isLeaseOver() {
+        return ownership.lease().isOver(runtime.nanoTime(), clock.nowMs());
+    }
+
+    /** Creates a call for one thread that changes keys without a client. Nobody waits for its commits. */
+    public Call newCall() {
+        return new Call(databases, commitMode.path(), commandStats.newShard(), runtime.newRandom(), events);
     }
 
     /** Creates an evictor for one thread. */
     public Evictor newEvictor() {
-        Call call =
-                new Call(databases(), commitMode().path(), commandStats().newShard(), runtime.newRandom(), events());
-        return new Evictor(runtime, call, clock(), this::mayRemoveKeys);
+        return new Evictor(runtime, newCall(), clock, this::mayRemoveKeys);
     }
 }

@@ -25,11 +25,6 @@ final class ScriptPermit {
         this.isNeeded = isNeeded;
     }
 
-    /** Whether only one script runs at a time. */
-    boolean isNeeded() {
-        return isNeeded;
-    }
-
     /** Takes the permit for a script on an event loop. Returns false if another script keeps it for too long. */
     boolean tryAcquire() {
         if (!isNeeded || permit.tryAcquire()) {

@@ -4,11 +4,13 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandSpec.ScriptArgument;
+import dev.rondo.server.command.Flag;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.LibraryFunction;
 import dev.rondo.server.scripting.Script;
 import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.scripting.ScriptException;
@@ -20,6 +22,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A request that runs a script. The client is suspended while a script thread has the request. Immutable. */
 public final class ScriptRequest implements ScriptTask {
+    /**
+     * An event loop compiles a script up to this size itself. That is faster than the way to a script thread and back.
+     */
+    private static final int MAX_INLINE_SOURCE_BYTES = 1024;
+
     private final Client client;
     private final CommandSpec spec;
     private final byte[][] arguments;
@@ -102,7 +109,7 @@ public final class ScriptRequest implements ScriptTask {
     }
 
     /** Returns the script that the request names by digest or text; null if the cache does not have it. */
-    @Nullable Script script(ScriptCache cache) {
+    private @Nullable Script script(ScriptCache cache) {
         return namesDigest() ? cache.find(Ascii.string(arguments[1])) : cache.find(arguments[1]);
     }
 
@@ -110,10 +117,46 @@ public final class ScriptRequest implements ScriptTask {
         return spec.scriptArgument() == ScriptArgument.DIGEST;
     }
 
-    /** Returns the flags of the script that the request names by digest or text; null if it has none. */
-    @Nullable Set<ScriptFlag> flags(ScriptCache cache) {
+    /** Whether the request loads a small script, or runs one that will probably end soon. */
+    boolean isShort(ScriptCache cache) {
+        if (needsFirstThread()) {
+            return false;
+        }
+        if (spec.scriptArgument() == ScriptArgument.SOURCE_TO_LOAD) {
+            return arguments[2].length <= MAX_INLINE_SOURCE_BYTES;
+        }
+        Script script = script(cache);
+        return script != null && script.profile().isShort();
+    }
+
+    /** Whether the request uses functions, or is a transaction. */
+    boolean needsFirstThread() {
+        return runsOn == CommandSpec.RunsOn.FUNCTIONS || client.isInTransaction();
+    }
+
+    /** Whether the script declares that it may write. A script without flags declares nothing. */
+    boolean declaresWrites(Scripts scripts) {
+        Set<ScriptFlag> flags = spec.is(Flag.READONLY) ? null : flags(scripts);
+        return flags != null && !flags.contains(ScriptFlag.NO_WRITES);
+    }
+
+    /** Whether the script or function has the flag no-writes. */
+    boolean declaresNoWrites(Scripts scripts) {
+        Set<ScriptFlag> flags = flags(scripts);
+        return flags != null && flags.contains(ScriptFlag.NO_WRITES);
+    }
+
+    /** The flags of the script or function that the request names; null if it has none. */
+    private @Nullable Set<ScriptFlag> flags(Scripts scripts) {
+        if (arguments.length < 2) {
+            return null;
+        }
+        if (spec.scriptArgument() == ScriptArgument.FUNCTION) {
+            LibraryFunction function = scripts.functions().find(Ascii.string(arguments[1]));
+            return function == null ? null : function.flags();
+        }
         if (namesDigest()) {
-            Script script = script(cache);
+            Script script = script(scripts.cache());
             return script == null ? null : script.flags();
         }
         try {

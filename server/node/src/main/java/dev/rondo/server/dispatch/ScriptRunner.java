@@ -3,43 +3,29 @@ package dev.rondo.server.dispatch;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotUse;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.GroupRole;
-import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.scripting.Interpreter;
-import dev.rondo.server.scripting.LibraryFunction;
-import dev.rondo.server.scripting.Script;
-import dev.rondo.server.scripting.ScriptFlag;
-import dev.rondo.server.scripting.ScriptHost;
-import dev.rondo.server.scripting.ScriptMovesException;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs one script request at a time, with its own interpreter, {@link Call} and locks. Each runner belongs to an event
- * loop, for short scripts, or to a thread of {@link Scripts}. If a short script takes too long or has to wait, it
+ * loop, for short scripts, or to a thread of {@link ScriptThreads}. If a short script takes too long or has to wait, it
  * moves to another thread together with its runner. Used by one thread at a time, except for {@link #present},
  * {@link #memoryBytes} and {@link #interruptIfInlineTooLong}.
  */
-public final class ScriptRunner {
+final class ScriptRunner {
     /** Result of a script that an event loop tried to run. */
     enum Outcome {
         /** The script can't run there now. Nothing was done. */
@@ -63,50 +49,32 @@ public final class ScriptRunner {
     private final Node node;
     private final Scripts scripts;
     private final Databases databases;
-    private final boolean cluster;
     private final @Nullable CommitLedger ledger;
+    private final CommandContext context;
     private final Call call;
-    private final KeyWaits waits;
-    private final SlotLocks locks = new SlotLocks();
+    private final SlotLocks locks;
     private final Execution execution;
     private final Admission admission;
-    private final TransactionRunner transactions;
     private final ReplyWriter reply = ReplyWriter.referring(16 * 1024);
     private final Interpreter interpreter;
+    private final ScriptEvaluator evaluator;
     private volatile @Nullable ScriptRun present;
-    private @Nullable Code unfinished; // rest of a script that continues in another thread
-    private volatile boolean isInline; // on an event loop
     private boolean hasPermit;
 
-    ScriptRunner(Node node, Scripts scripts) {
+    /** @param isFirst whether the runner belongs to the first script thread */
+    ScriptRunner(Node node, boolean isFirst) {
         this.runtime = node.runtime();
         this.interpreter = Interpreter.forScripts(runtime);
         this.node = node;
-        this.scripts = scripts;
+        this.scripts = node.scripts();
         this.databases = node.databases();
-        this.cluster = node.ownership().isCluster();
         this.ledger = node.commitMode().newLedger(() -> {}); // the event loops of the clients hold the replies
-        CommitPath path = ledger == null ? node.commitMode().path() : ledger;
-        this.call = new Call(
-                databases, path, node.commandStats().newShard(false), runtime.newRandom(), node.events(), cluster);
-        call.access(node.access());
-        this.execution = new Execution(node, call);
-        this.admission = new Admission(node, execution);
-        this.waits = new KeyWaits(KeyWaits.LateAnswer.NONE, node, call, admission, ledger);
-        this.transactions = new TransactionRunner(node, call, execution, admission, waits, locks);
-    }
-
-    /** A slot that this node is about to serve, or that may lack a write from before a time; null if there is none. */
-    @Nullable Slot missingSlot(long beforeNs) {
-        int due = node.ownership().nextDue(0);
-        return due < 0
-                ? databases.get(0).lackingWrites(beforeNs)
-                : databases.get(0).slot(due);
-    }
-
-    /** Whether this node is about to serve the slot. */
-    boolean isDue(Slot slot) {
-        return node.ownership().isDue(slot);
+        this.context = CommandContext.of(node, node.commandStats().newShard(false), ledger, KeyWaits.LateAnswer.NONE);
+        this.call = context.call();
+        this.locks = context.locks();
+        this.execution = context.execution();
+        this.admission = context.admission();
+        this.evaluator = new ScriptEvaluator(context, interpreter, isFirst);
     }
 
     /** The present script; null if there is none. Thread-safe. */
@@ -117,7 +85,7 @@ public final class ScriptRunner {
     /** Bytes of the interpreter and of what the present script has written. Thread-safe. */
     long memoryBytes() {
         ScriptRun run = present;
-        return interpreter.memoryBytes() + (run == null ? 0 : run.writtenBytes());
+        return interpreter.memoryBytes() + (run == null ? 0 : run.calls().writtenBytes());
     }
 
     // ---- requests ----
@@ -131,7 +99,11 @@ public final class ScriptRunner {
         admission.evictIfNeeded();
         prepareReply(request.client());
         ScriptRun run = begin(request, reply);
-        finish(run, () -> execution.isExec(request.spec()) ? transactions.run(run, request) : runOne(run, request));
+        finish(
+                run,
+                () -> execution.isExec(request.spec())
+                        ? context.transactions().run(request.spec(), request.arguments(), run)
+                        : runOne(run, request));
     }
 
     /**
@@ -141,7 +113,7 @@ public final class ScriptRunner {
         try {
             while (!hasPermit) {
                 hasPermit = scripts.permit().tryAcquire(PERMIT_WAIT_MS);
-                if (!hasPermit && scripts.refusal(request) != null) {
+                if (!hasPermit && scripts.threads().refusal(request) != null) {
                     request.retryLater();
                     return false;
                 }
@@ -167,14 +139,14 @@ public final class ScriptRunner {
     }
 
     private void prepareReply(Client client) {
-        reply.budget(memory());
+        reply.budget(databases.memory());
         reply.reset();
         reply.resp3(client.options().isResp3());
         reply.clearError();
     }
 
     private ScriptRun begin(ScriptRequest request, ReplyWriter to) {
-        ScriptRun run = new ScriptRun(runtime, this, request, scripts::thresholdMs);
+        ScriptRun run = new ScriptRun(context, evaluator, request);
         if (ledger != null) {
             ledger.truncate(0); // the previous request may have failed
         }
@@ -182,7 +154,7 @@ public final class ScriptRunner {
         call.begin(client, request.keyspace(databases), to, execution.nowMs());
         call.group(run);
         present = run;
-        if (scripts.isClosed()) {
+        if (scripts.runners().isClosed()) {
             run.abort();
         }
         return run;
@@ -204,7 +176,7 @@ public final class ScriptRunner {
         }
         end(run);
         if (moves) {
-            String refusal = scripts.moveToFirst(request);
+            String refusal = scripts.threads().moveToFirst(request);
             if (refusal == null) {
                 return;
             }
@@ -222,9 +194,8 @@ public final class ScriptRunner {
             commit(run);
         } finally {
             present = null;
-            unfinished = null;
             try {
-                interpreter.giveUp();
+                evaluator.reset();
                 run.end();
             } finally {
                 hasPermit &= !run.isHalfDone(); // the permit is kept, so that no snapshot can begin
@@ -260,19 +231,14 @@ public final class ScriptRunner {
     /** Makes a script leave its event loop if it has run for too long, even if it has taken few steps. Thread-safe. */
     void interruptIfInlineTooLong() {
         ScriptRun run = present;
-        if (run != null && isInline && runtime.nanoTime() - run.startedAtNs() > MAX_INLINE_NS) {
-            run.look();
+        if (run != null && run.isInline() && runtime.nanoTime() - run.startedAtNs() > MAX_INLINE_NS) {
+            run.interrupt();
         }
-    }
-
-    /** Whether the present script runs on an event loop, where it must not wait. */
-    boolean isInline() {
-        return isInline;
     }
 
     /** Runs a script on the event loop of its client, if this is possible. */
     Outcome serveInline(ScriptRequest request, ReplyWriter to, long nowMs) {
-        if (!scripts.isShort(request)) {
+        if (!request.isShort(scripts.cache())) {
             return Outcome.NOT_BEGUN;
         }
         execution.beginBatch(nowMs);
@@ -298,8 +264,7 @@ public final class ScriptRunner {
         locks.lock();
         ScriptRun run;
         try {
-            // Don't use a script thread: it would occupy the slot too, so that the next script would also need a script
-            // thread.
+            // Don't use a script thread: it would occupy the slot too, so that the next script would also need one.
             for (Slot slot : locks.all()) {
                 Verdict vacant = admission.admitVacant(request.client(), request.spec(), slot, request.arguments(), to);
                 if (vacant != Verdict.RUNS) {
@@ -318,7 +283,7 @@ public final class ScriptRunner {
                 releasePermit();
             }
         }
-        isInline = true;
+        run.inline(true);
         interpreter.maxInlineNs(MAX_INLINE_NS);
         try {
             execution.run(request.spec(), request.arguments(), runtime.nanoTime());
@@ -339,9 +304,9 @@ public final class ScriptRunner {
         byte[][] keys = spec.hasKeys() ? spec.keys(request.arguments()) : null;
         locks.clear();
         if (keys != null) {
-            addSlots(locks, keys, spec, request.arguments());
+            context.transactions().addSlots(locks, call.keyspace(), keys, spec, request.arguments());
         }
-        return !cluster || locks.count() <= 1;
+        return !call.isCluster() || locks.count() <= 1;
     }
 
     /** Whether this node certainly serves the chosen slots, which are locked. */
@@ -351,27 +316,27 @@ public final class ScriptRunner {
                 return false;
             }
         }
-        return !isLeaseOver();
+        return !node.isLeaseOver();
     }
 
     private void keepNamed(ScriptRun run) {
         if (locks.count() > 0) {
             locks.all().forEach(run::keep);
-            run.home(locks.first());
+            run.calls().home(locks.first());
         }
     }
 
     /** Continues a script that has left its event loop, in a thread that may wait. Its client is suspended. */
     void proceed() {
         ScriptRun run = ScriptRun.of(call);
-        isInline = false;
+        run.inline(false);
         interpreter.maxInlineNs(0);
         prepareReply(run.request().client());
         call.reply(reply);
-        Code rest = Objects.requireNonNull(unfinished);
+
         ScriptRequest request = run.request();
         finish(run, () -> {
-            execution.resumeRun(request.spec(), same -> run(rest), request.arguments(), run.startedAtNs());
+            execution.resumeRun(request.spec(), same -> evaluator.resume(), request.arguments(), run.startedAtNs());
             return true;
         });
     }
@@ -379,7 +344,7 @@ public final class ScriptRunner {
     /** Ends a script that has left its event loop with an error, because no thread could be started for it. */
     void failWithoutThread() {
         ScriptRun run = ScriptRun.of(call);
-        isInline = false;
+        run.inline(false);
         prepareReply(run.request().client());
         finish(run, () -> {
             reply.error("ERR there is no memory for a thread, which this script needs");
@@ -408,7 +373,7 @@ public final class ScriptRunner {
     private Verdict admit(ScriptRun run, ScriptRequest request) {
         Client client = request.client();
         CommandSpec spec = request.spec();
-        boolean writes = scripts.mayWrite(request);
+        boolean writes = request.declaresWrites(scripts);
         if (locks.count() == 0) {
             Verdict verdict = admission.admitUnslotted(client, writes, request.arguments());
             return verdict == Verdict.RUNS
@@ -443,253 +408,10 @@ public final class ScriptRunner {
             run.kept().lost().forEach(call::lost);
             call.commit();
             if (!present.isEmpty()) {
-                waits.serve(present, execution.nowMs());
+                context.waits().serve(present, execution.nowMs());
             }
         } finally {
             run.leave();
-        }
-    }
-
-    // ---- scripts ----
-
-    /**
-     * Runs a script for the present command, and writes the reply.
-     *
-     * @param keys number of keys, which begin at the fourth argument
-     * @param onlyReads whether the command must not write
-     */
-    public void evaluate(Script script, int keys, boolean onlyReads) {
-        Set<ScriptFlag> flags = script.flags();
-        boolean mayGrow = flags != null && flags.contains(ScriptFlag.ALLOW_OOM);
-        boolean mayCrossSlots = flags == null || flags.contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        if (!scripts.isFirst(this)
-                && (script.profile().keepsAll()
-                        || mayCrossSlots && !script.profile().isLocal())) {
-            throw new NeedsFirstThreadException();
-        }
-        ScriptRun run = ScriptRun.of(call);
-        run(onlyReads || !script.mayWrite(), mayGrow, mayCrossSlots, (arguments, host, to) -> {
-            interpreter.run(script, arguments, keys, host, to);
-            script.profile()
-                    .record(
-                            run.isLocal(),
-                            interpreter.wasShort() && !(cluster && run.hasUsedUnnamedSlots()),
-                            run.keepsAll());
-        });
-    }
-
-    /** As {@link #evaluate}, for a function. Called only on the first script thread, which has the functions. */
-    public void call(LibraryFunction function, int keys, boolean onlyReads) {
-        boolean mustNotWrite = onlyReads || function.flags().contains(ScriptFlag.NO_WRITES);
-        boolean mayGrow = function.flags().contains(ScriptFlag.ALLOW_OOM);
-        boolean mayCrossSlots = function.flags().contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        run(mustNotWrite, mayGrow, mayCrossSlots, (arguments, host, to) -> scripts.functions()
-                .call(function, arguments, keys, host, to));
-    }
-
-    /** Code of a script or function. */
-    @FunctionalInterface
-    private interface Code {
-        void run(byte[][] arguments, ScriptHost host, ReplyWriter to);
-    }
-
-    private void run(boolean mustNotWrite, boolean mayGrow, boolean mayCrossSlots, Code code) {
-        if (!mustNotWrite) {
-            call.markAsWrite();
-        }
-        ScriptRun.of(call).beginScript(mustNotWrite, mayGrow || !isOutOfMemory(), mayCrossSlots);
-        run(code);
-    }
-
-    /** Runs or continues the code of the present command. */
-    private void run(Code code) {
-        ScriptRun run = ScriptRun.of(call);
-        CommandSpec spec = call.spec();
-        byte[][] arguments = call.arguments();
-        ReplyWriter outer = call.reply();
-        boolean moves = false;
-        try {
-            code.run(arguments, run, outer);
-        } catch (ScriptMovesException e) {
-            moves = true;
-            unfinished = code;
-            throw new OtherThreadException();
-        } finally {
-            if (!moves) {
-                run.endScript();
-            }
-            call.reply(outer);
-            call.command(spec, arguments); // only the commands in the script have effects
-        }
-    }
-
-    /**
-     * Checks whether a script with these flags may run here. {@code flags} is null if the script declares none.
-     *
-     * @throws CommandException if it may not
-     */
-    public void check(@Nullable Set<ScriptFlag> flags, boolean onlyReads) {
-        if (flags == null) {
-            return;
-        }
-        boolean writes = !flags.contains(ScriptFlag.NO_WRITES);
-        if (cluster && flags.contains(ScriptFlag.NO_CLUSTER)) {
-            throw new CommandException("ERR Can not run script on cluster, 'no-cluster' flag is set.");
-        }
-        if (writes && onlyReads) {
-            throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
-        }
-        if (writes && locks.count() > 0) {
-            locks.lock();
-            try {
-                if (!mayWrite(locks.first())) {
-                    throw new CommandException(Errors.NOT_ENOUGH_REPLICAS);
-                }
-            } finally {
-                locks.unlock();
-            }
-        }
-        if (writes && isOutOfMemory() && !flags.contains(ScriptFlag.ALLOW_OOM)) {
-            throw new CommandException(
-                    Client.of(call).isInTransaction() ? Errors.SCRIPT_WITHOUT_ALLOW_OOM : Errors.OUT_OF_MEMORY);
-        }
-    }
-
-    /**
-     * Counts a change of the function libraries, and waits until it is as safe as other writes.
-     *
-     * @throws CommandException if it is not
-     */
-    public void commitLibraries() {
-        call.stats().changes++;
-        String error = node.commitMode().confirmLibraries();
-        if (error != null) {
-            throw new CommandException(error);
-        }
-    }
-
-    // ---- commands of scripts ----
-
-    CommandTable table() {
-        return node.commands();
-    }
-
-    /** Whether the client of the script may run a command. */
-    boolean mayRun(CommandSpec spec, byte[][] command) {
-        return node.access()
-                .mayRun(Client.of(call).login().user(), call.database().number(), spec, command);
-    }
-
-    /** Returns the error if the client of the script may not run a command; null if it may. */
-    @Nullable String refusal(CommandSpec spec, byte[][] command) {
-        return node.access()
-                .refusalInScript(Client.of(call), call.database().number(), spec, command, execution.nowMs());
-    }
-
-    /** The slots of the database that the script has selected. */
-    Keyspace keyspace() {
-        return call.keyspace();
-    }
-
-    boolean isReplicaOfSource() {
-        return databases.isReplicaOfSource();
-    }
-
-    GroupRole groupRole() {
-        return databases.groupRole();
-    }
-
-    boolean isCluster() {
-        return cluster;
-    }
-
-    /** The error for writes if they can't be kept on disk; null if they can. */
-    @Nullable String refusalOfStorage() {
-        return node.storage().refusal();
-    }
-
-    private boolean isOutOfMemory() {
-        return admission.isOutOfMemory() || ScriptRun.of(call).request().isElsewhereFull();
-    }
-
-    MemoryUse memory() {
-        return databases.memory();
-    }
-
-    /** Whether enough replicas follow the locked slot. */
-    boolean mayWrite(Slot slot) {
-        return node.commitMode().mayWrite(slot);
-    }
-
-    /** Whether enough replicas follow the slots that a command changes as a whole. No slot may be locked. */
-    boolean mayFlush(CommandSpec spec, byte[][] command) {
-        return node.commitMode().mayFlush(spec.wholeSlotsWritten(databases.get(0), command));
-    }
-
-    /** Whether a script may write after it has used a slot that its request does not name. */
-    boolean allowsStrayWrites() {
-        return node.commitMode().allowsStrayWrites();
-    }
-
-    /** The error if the log of the locked slot has no room. */
-    @Nullable String writeRefusal(Slot slot) {
-        return node.commitMode().writeRefusal(slot);
-    }
-
-    boolean mayUse(ScriptRequest request, CommandSpec spec, byte[][] arguments) {
-        return request.mayUse(call, spec, arguments);
-    }
-
-    void addSlots(SlotLocks to, byte[][] keys, CommandSpec spec, byte[][] arguments) {
-        transactions.addSlots(to, call.keyspace(), keys, spec, arguments);
-    }
-
-    /** Counts a refused command of a script. {@code spec} is null if the command is unknown. */
-    void refused(@Nullable CommandSpec spec, String refusal) {
-        execution.countError(refusal.startsWith("-") ? refusal.substring(1) : "ERR " + refusal);
-        if (spec != null) {
-            execution.refused(spec);
-        }
-    }
-
-    /** Runs a command of a script on locked slots. */
-    void execute(CommandSpec spec, byte[][] command, ReplyWriter to, SlotLocks on) {
-        call.locked(on.only(), on.first());
-        execute(spec, command, to);
-    }
-
-    /** Runs a script's command that has no keys. */
-    void execute(CommandSpec spec, byte[][] command, ReplyWriter to) {
-        ReplyWriter outer = call.reply();
-        call.reply(to);
-        try {
-            execution.runInScript(spec, command);
-        } finally {
-            call.reply(outer);
-        }
-    }
-
-    private boolean isLeaseOver() {
-        return node.ownership().lease().isOver(runtime.nanoTime(), node.clock().nowMs());
-    }
-
-    /**
-     * Waits until this node knows that no other node has replaced it.
-     *
-     * @throws ScriptMovesException on an event loop, instead of waiting
-     */
-    void awaitLease() {
-        if (isInline && isLeaseOver()) {
-            throw new ScriptMovesException();
-        }
-        ServingLease lease = node.ownership().lease();
-        while (lease.isOver(runtime.nanoTime(), node.clock().nowMs())) {
-            CountDownLatch renewed = new CountDownLatch(1);
-            Runnable told = renewed::countDown;
-            lease.await(told, runtime.nanoTime(), node.clock().nowMs());
-            if (!ScriptRun.await(runtime, renewed)) {
-                lease.forget(told);
-            }
         }
     }
 }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides where a script runs: a short one on the event loop of its client, any other one on a script thread of
- * {@link Scripts}. One instance serves one event loop.
+ * {@link ScriptThreads}. One instance serves one event loop.
  */
 final class ScriptStarter {
     private static final Logger log = LoggerFactory.getLogger(ScriptStarter.class);
@@ -34,7 +34,7 @@ final class ScriptStarter {
      */
     void start(ScriptRequest request, ReplyWriter reply) {
         int start = reply.size();
-        runner = runner == null ? node.scripts().takeRunner() : runner;
+        runner = runner == null ? node.scripts().runners().take() : runner;
         if (runner == null) {
             sendToThread(request, reply);
             return;
@@ -51,12 +51,12 @@ final class ScriptStarter {
             case NOT_NOW -> {}
             case NO_PERMIT -> {
                 if (trySuspend(request, reply)) {
-                    node.scripts().sendBackLater(request);
+                    node.scripts().threads().sendBackLater(request);
                 }
             }
             case MOVES -> {
                 suspend(request);
-                node.scripts().proceed(runner, request);
+                node.scripts().threads().proceed(runner, request);
                 runner = null;
             }
         }
@@ -71,7 +71,7 @@ final class ScriptStarter {
 
     private void sendToThread(ScriptRequest request, ReplyWriter reply) {
         if (trySuspend(request, reply)) {
-            node.scripts().submit(request); // the answer comes as a later task of this event loop
+            node.scripts().threads().submit(request); // the answer comes as a later task of this event loop
         }
     }
 
@@ -80,7 +80,7 @@ final class ScriptStarter {
      * error.
      */
     private boolean trySuspend(ScriptRequest request, ReplyWriter reply) {
-        String refusal = node.scripts().refusal(request);
+        String refusal = node.scripts().threads().refusal(request);
         if (refusal != null) {
             execution.reject(request.client(), request.spec(), reply, refusal);
             return false;

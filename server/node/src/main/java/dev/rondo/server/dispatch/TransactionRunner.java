@@ -79,13 +79,26 @@ final class TransactionRunner {
         reply.queued();
     }
 
-    /** Runs EXEC. */
+    /** Runs EXEC on an event loop. */
     void run(Client client, CommandSpec exec, byte[][] arguments, ReplyWriter reply) {
         client.request().received(exec, execution.nowMs());
         call.begin(client, databases.get(client.options().database()), reply, execution.nowMs());
+        run(exec, arguments, null);
+    }
+
+    /**
+     * Runs EXEC for the client of the call.
+     *
+     * @param scripts null unless the transaction has scripts. Then this run occupies the slots, each command locks them
+     *     for itself, and the caller must commit the effects
+     * @return false if the client is suspended and EXEC will come again
+     */
+    boolean run(CommandSpec exec, byte[][] arguments, @Nullable ScriptRun scripts) {
+        Client client = Client.of(call);
         boolean comesAgain = false;
         try {
-            comesAgain = !runOrSuspend(client, exec, arguments);
+            comesAgain = !runOrSuspend(client, exec, arguments, scripts);
+            return !comesAgain;
         } finally { // even after a fault, the commands must not run twice
             if (!comesAgain) {
                 client.transaction().close();
@@ -93,86 +106,84 @@ final class TransactionRunner {
         }
     }
 
-    /** Runs or refuses the transaction. Returns false if the client is suspended and EXEC will come again. */
-    private boolean runOrSuspend(Client client, CommandSpec exec, byte[][] arguments) {
+    private boolean runOrSuspend(Client client, CommandSpec exec, byte[][] arguments, @Nullable ScriptRun scripts) {
+        if (scripts != null && scripts.request().isOnCopies()) { // the slots are reserved already
+            runWithScripts(scripts, false);
+            return true;
+        }
         Transaction transaction = client.transaction();
         int keySlots = chooseSlots(transaction, exec, arguments);
         if (keySlots < 0) {
             return true;
         }
+        boolean isTouched;
         locks.lock();
         try {
             Verdict verdict = admit(client, exec, arguments, keySlots);
             if (verdict != Verdict.RUNS) {
                 return verdict == Verdict.ANSWERED;
             }
-            if (isTouched(transaction)) {
-                call.reply().nullArray();
-                call.commit(); // the reply shows that a key has changed
-            } else {
-                runQueued(client, call.reply());
+            isTouched = isTouched(transaction);
+            if (scripts == null) {
+                runLocked(client, isTouched);
+                execution.executed(exec, arguments);
+                return true;
             }
-            execution.executed(exec, arguments);
-            return true;
+            occupySlots(scripts, transaction, keySlots);
         } finally {
             locks.unlock();
         }
+        runWithScripts(scripts, isTouched);
+        return true;
     }
 
-    /**
-     * Runs EXEC of a transaction with scripts, on a script thread. The run occupies the slots of the transaction, and
-     * each command locks them for itself. The caller must commit the effects.
-     *
-     * @return false if the client is suspended and EXEC will come again
-     */
-    boolean run(ScriptRun run, ScriptRequest request) {
-        boolean comesAgain = false;
-        try {
-            comesAgain = !runOrSuspend(run, request);
-            return !comesAgain;
-        } finally {
-            if (!comesAgain) {
-                request.client().transaction().close();
-            }
-        }
-    }
-
-    private boolean runOrSuspend(ScriptRun run, ScriptRequest request) {
-        Client client = request.client();
-        Transaction transaction = client.transaction();
-        if (request.isOnCopies()) { // the slots are reserved already
-            runQueued(run, call.reply());
-            execution.executed(request.spec(), request.arguments());
-            return true;
-        }
-        int keySlots = chooseSlots(transaction, request.spec(), request.arguments());
-        if (keySlots < 0) {
-            return true;
-        }
-        boolean touched;
-        locks.lock();
-        try {
-            Verdict verdict = admit(client, request.spec(), request.arguments(), keySlots);
-            if (verdict != Verdict.RUNS) {
-                return verdict == Verdict.ANSWERED;
-            }
-            touched = isTouched(transaction);
-            locks.all().forEach(run::keep);
-            if (keySlots > 0) {
-                run.home(keySlot(transaction));
-            } else if (!allowsStrayWrites && !transaction.watchedSlots().isEmpty()) {
-                run.home(transaction.watchedSlots().get(0)); // its scripts can write only there
-            }
-        } finally {
-            locks.unlock();
-        }
-        if (touched) {
+    private void runLocked(Client client, boolean isTouched) {
+        if (isTouched) {
             call.reply().nullArray();
+            call.commit(); // the reply shows that a key has changed
+            return;
+        }
+        try {
+            runQueued(client, call.reply(), queued -> {
+                call.keyspace(databases.get(client.options().database())); // an earlier command may be SELECT
+                execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
+            });
+        } finally {
+            call.commit();
+        }
+        waits.serve(locks.all(), execution.nowMs());
+    }
+
+    private void occupySlots(ScriptRun scripts, Transaction transaction, int keySlots) {
+        locks.all().forEach(scripts::keep);
+        if (keySlots > 0) {
+            scripts.calls().home(keySlot(transaction));
+        } else if (!allowsStrayWrites && !transaction.watchedSlots().isEmpty()) {
+            scripts.calls().home(transaction.watchedSlots().get(0)); // its scripts can write only there
+        }
+    }
+
+    private void runWithScripts(ScriptRun scripts, boolean isTouched) {
+        ScriptRequest request = scripts.request();
+        ReplyWriter reply = call.reply();
+        if (isTouched) {
+            reply.nullArray();
         } else {
-            runQueued(run, call.reply());
+            runQueued(request.client(), reply, queued -> runBesideScripts(scripts, queued, reply));
         }
         execution.executed(request.spec(), request.arguments());
-        return true;
+    }
+
+    private void runBesideScripts(ScriptRun scripts, Transaction.Queued queued, ReplyWriter reply) {
+        call.keyspace(scripts.request().keyspace(databases)); // an earlier command may be SELECT
+        if (queued.spec().runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
+            execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
+            return;
+        }
+        String refusal = scripts.calls().run(queued.spec(), queued.arguments(), reply);
+        if (refusal != null) {
+            execution.refuse(reply, ScriptCalls.errorOf(refusal));
+        }
     }
 
     /**
@@ -198,20 +209,6 @@ final class TransactionRunner {
         }
         watched.forEach(call::seen);
         return transaction.isTouched(databases.expiryTimeMs(execution.nowMs()));
-    }
-
-    private void runQueued(ScriptRun run, ReplyWriter reply) {
-        runQueued(Client.of(call), reply, queued -> {
-            call.keyspace(run.request().keyspace(databases)); // an earlier command may be SELECT
-            if (queued.spec().runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
-                execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
-                return;
-            }
-            String refusal = run.run(queued.spec(), queued.arguments(), reply);
-            if (refusal != null) {
-                execution.refuse(reply, refusal.startsWith("-") ? refusal.substring(1) : "ERR " + refusal);
-            }
-        });
     }
 
     /** Runs the queued commands one after the other. Those that the client may not run any more get an error. */
@@ -367,17 +364,5 @@ final class TransactionRunner {
 
     private Slot keySlot(Transaction transaction) {
         return call.keyspace().slotOf(transaction.keys().get(0));
-    }
-
-    private void runQueued(Client client, ReplyWriter reply) {
-        try {
-            runQueued(client, reply, queued -> {
-                call.keyspace(databases.get(client.options().database())); // an earlier command may be SELECT
-                execution.run(queued.spec(), queued.arguments(), runtime.nanoTime());
-            });
-        } finally {
-            call.commit();
-        }
-        waits.serve(locks.all(), execution.nowMs());
     }
 }

@@ -20,6 +20,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -843,5 +844,14 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     public NodeRuntime runtime() {
         return runtime;
+    }
+
+    /** Passes work to an event loop. Drops it if the loop has stopped, because its clients are gone then. */
+    public static void unlessStopped(Runnable submission) {
+        try {
+            submission.run();
+        } catch (RejectedExecutionException e) {
+            log.debug("The node stops, and its clients are gone", e);
+        }
     }
 }

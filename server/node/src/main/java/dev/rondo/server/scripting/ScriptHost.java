@@ -22,10 +22,10 @@ public interface ScriptHost {
     boolean mayRun(byte[][] command) throws ScriptException;
 
     /**
-     * Called when the script begins. {@code look} makes the interpreter call {@link #isKilled} soon. Any thread may run
-     * it.
+     * Called when the script begins. {@code interrupt} makes the interpreter call {@link #isKilled} soon. Any thread
+     * may run it.
      */
-    default void begins(Runnable look) {}
+    default void begins(Runnable interrupt) {}
 
     /** The memory that the data of the node leaves for all running scripts together. */
     default long freeBytes() {

@@ -13,8 +13,8 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.LibraryChanges;
+import dev.rondo.server.dispatch.ScriptEvaluator;
 import dev.rondo.server.dispatch.ScriptRun;
-import dev.rondo.server.dispatch.ScriptRunner;
 import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.encoding.Glob;
@@ -150,9 +150,7 @@ public final class FunctionCommands {
             throw new CommandException("ERR Bad number of keys provided");
         }
         int count = ScriptCommands.checkKeys(call, keys);
-        ScriptRunner runner = ScriptRun.of(call).runner();
-        runner.check(function.flags(), onlyReads);
-        runner.call(function, count, onlyReads);
+        ScriptEvaluator.of(call).call(function, count, onlyReads);
     }
 
     // ---- libraries ----
@@ -178,7 +176,7 @@ public final class FunctionCommands {
 
     private void commit(Call call) {
         shared.librariesChanged(Client.of(call));
-        ScriptRun.of(call).runner().commitLibraries();
+        ScriptEvaluator.of(call).commitLibraries();
     }
 
     private void delete(Call call) {

@@ -14,8 +14,7 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.Routing.ResponsePolicy;
-import dev.rondo.server.dispatch.ScriptRun;
-import dev.rondo.server.dispatch.ScriptRunner;
+import dev.rondo.server.dispatch.ScriptEvaluator;
 import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.dispatch.SharedState;
 import dev.rondo.server.resp.Ascii;
@@ -117,7 +116,7 @@ public final class ScriptCommands {
 
     private void eval(Call call, boolean onlyReads) {
         int keys = keys(call);
-        evaluate(call, define(call, call.argument(1), false), keys, onlyReads);
+        ScriptEvaluator.of(call).evaluate(define(call, call.argument(1), false), keys, onlyReads);
     }
 
     private Script define(Call call, byte[] body, boolean stays) {
@@ -150,13 +149,7 @@ public final class ScriptCommands {
             }
             script = define(call, source, false);
         }
-        evaluate(call, script, keys, onlyReads);
-    }
-
-    private static void evaluate(Call call, Script script, int keys, boolean onlyReads) {
-        ScriptRunner runner = ScriptRun.of(call).runner();
-        runner.check(script.flags(), onlyReads);
-        runner.evaluate(script, keys, onlyReads);
+        ScriptEvaluator.of(call).evaluate(script, keys, onlyReads);
     }
 
     /** The number of keys, as given in argument 2. */

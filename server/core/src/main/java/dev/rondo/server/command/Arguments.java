@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses numbers in command arguments and reports Redis's error messages. Pure functions. */
@@ -106,6 +107,16 @@ public final class Arguments {
     /** Whether {@code bytes} equals {@code lowerCaseWord}, ignoring case. */
     public static boolean is(byte[] bytes, String lowerCaseWord) {
         return Ascii.equalsIgnoreCase(bytes, lowerCaseWord);
+    }
+
+    /** Whether there is an argument at the index, and it is one of the words. */
+    public static boolean isAt(byte[][] arguments, int index, String... lowerCaseWords) {
+        return index < arguments.length && Stream.of(lowerCaseWords).anyMatch(word -> is(arguments[index], word));
+    }
+
+    /** Whether the word is among the arguments from an index on. */
+    public static boolean contains(byte[][] arguments, int from, String lowerCaseWord) {
+        return Stream.of(arguments).skip(from).anyMatch(argument -> is(argument, lowerCaseWord));
     }
 
     /** Parses a glob pattern. */

@@ -93,6 +93,8 @@ public final class CommandSpec {
     private Function<byte[][], byte @Nullable []> keyPattern = arguments -> null;
     private @Nullable BlockTimeout blockTimeout;
     private @Nullable Body aofReplay;
+    private @Nullable Portability portability;
+    private @Nullable CrossSlotWrite crossSlotWrite;
     private int slotArgument; // 0 if there is none
     private @Nullable RedisModule module;
     private int id = -1;
@@ -267,6 +269,18 @@ public final class CommandSpec {
      */
     public CommandSpec aofReplay(Body replay) {
         aofReplay = replay;
+        return this;
+    }
+
+    /** Declares which servers can run the command as an effect. By default all can; for a module, only Redis 8. */
+    public CommandSpec portability(Portability servers) {
+        portability = servers;
+        return this;
+    }
+
+    /** For a write with several keys: declares how an import repeats it if the keys are in several slots. */
+    public CommandSpec crossSlotWrite(CrossSlotWrite steps) {
+        crossSlotWrite = steps;
         return this;
     }
 
@@ -663,6 +677,15 @@ public final class CommandSpec {
 
     public @Nullable Body aofReplay() {
         return aofReplay;
+    }
+
+    public Portability portability() {
+        return Objects.requireNonNullElse(portability, module == null ? Portability.ALL : Portability.REDIS_8);
+    }
+
+    /** Null if an import can't repeat the command with keys of several slots. */
+    public @Nullable CrossSlotWrite crossSlotWrite() {
+        return crossSlotWrite;
     }
 
     public Body body() {

@@ -197,7 +197,7 @@ final class NodeAssembly {
             heap.tick(); // the first report and the first syncs need the limit
         }
         this.replayer = new Replayer(databases, () -> node().commands(), stats);
-        this.feed = new ReplicaFeed(config, databases, this::primaryTerm, this::replicationId);
+        this.feed = new ReplicaFeed(config, databases, () -> node().commands(), this::primaryTerm, this::replicationId);
         this.storage = new Storage(config, directory.path(), databases, snapshotNeeds(), this::holdBack);
         this.cluster = config.form().hasPeers() ? rollback.add(clusterService(databases), ClusterService::close) : null;
         this.scripts = new Scripts(runtime, this::node, isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));

@@ -6,6 +6,7 @@ import dev.rondo.server.backup.node.SnapshotSessions;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.OutputLimits;
@@ -64,17 +65,23 @@ public final class ReplicaFeed {
     private long pingedAtNs;
 
     /**
+     * @param commands available before the first write
      * @param term returns the term in which this node is the primary; 0 if it is not
      * @param replicationId only a name, since no replica can continue a stream
      */
-    public ReplicaFeed(Config config, Databases databases, LongSupplier term, Supplier<String> replicationId) {
+    public ReplicaFeed(
+            Config config,
+            Databases databases,
+            Supplier<CommandTable> commands,
+            LongSupplier term,
+            Supplier<String> replicationId) {
         this.runtime = databases.runtime();
         this.drops = new RateLimitedWarning(runtime, log, "Redis replicas disconnected");
         this.pingedAtNs = runtime.nanoTime();
         this.config = config;
         this.databases = databases;
         this.term = term;
-        this.encoder = new StreamEncoder(databases.types());
+        this.encoder = new StreamEncoder(databases.types(), commands);
         this.replicationId = replicationId;
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.rdb.Dialect;
@@ -10,6 +11,7 @@ import dev.rondo.server.rdb.RdbWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes effects as the replication stream of a Redis. Not thread-safe. */
@@ -21,11 +23,13 @@ final class StreamEncoder {
     private static final byte[][] EXEC = {Ascii.bytes("EXEC")};
 
     private final DataTypes types;
+    private final Supplier<CommandTable> commands;
     private final ReplyWriter out = new ReplyWriter();
     private int selected = UNKNOWN;
 
-    StreamEncoder(DataTypes types) {
+    StreamEncoder(DataTypes types, Supplier<CommandTable> commands) {
         this.types = types;
+        this.commands = commands;
     }
 
     /** Called for a new replica, which does not know the selected database. */
@@ -65,15 +69,15 @@ final class StreamEncoder {
         return out.toByteArray();
     }
 
-    private static boolean isNewer(byte[][] command) {
-        return !ReplicaDialects.canRun(Dialect.REDIS_7_2, new SourceCommand(0, command));
+    private boolean isNewer(byte[][] command) {
+        return !ReplicaDialects.canRun(Dialect.REDIS_7_2, command, commands.get());
     }
 
     /** The name of the first effect that a server can't run as it is encoded here; null if there is none. */
     @Nullable String firstUnknown(Effects effects, Dialect dialect) throws RdbFormatException {
         for (int i = 0; i < effects.size(); i++) {
             SourceCommand effect = new SourceCommand(effects.database(i), effects.command(i));
-            if (!ReplicaDialects.canRun(dialect, effect)
+            if (!ReplicaDialects.canRun(dialect, effect.arguments(), commands.get())
                     || restoresCollection(effect.arguments()) && !canLoad(dialect, effect.argument(PAYLOAD))) {
                 return effect.name();
             }

@@ -57,7 +57,7 @@ final class StreamImport implements AutoCloseable {
         this.source = source;
         this.commands = commands;
         this.writer = new TargetWriter(target, commands);
-        this.crossSlots = new CrossSlotCommands(writer);
+        this.crossSlots = new CrossSlotCommands(writer, commands);
         this.fields = new HeldFieldExpiries(writer);
         this.hadLibraries = mayHaveLibraries(target);
         TargetScan.databases(writer, (node, database, hasExpiries) -> usedBefore.add(database));

@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.modules.array.ArrayValue.Element;
@@ -49,7 +50,11 @@ final class ArrayCommands {
     }
 
     static CommandSpec writing(String name, int arity, String keyFlag) {
-        return command(name, arity).flags(Flag.WRITE).acl(Category.ARRAY).keys(1, 1, 1, "RW", keyFlag);
+        return command(name, arity)
+                .flags(Flag.WRITE)
+                .acl(Category.ARRAY)
+                .keys(1, 1, 1, "RW", keyFlag)
+                .portability(Portability.REDIS_8);
     }
 
     /** The array of the command's key. A missing key reads as an empty array. */

@@ -24,6 +24,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Errors;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.ReplyWriter;
@@ -62,8 +63,13 @@ final class BloomCommands {
         return List.of(
                 writing("bf.reserve", -4, BLOOM).flags(FAST).runs(BloomCommands::reserve),
                 writing("bf.add", 3, BLOOM).runs(call -> addItems(call, new BloomOptions(call))),
-                writing("bf.madd", -3, BLOOM).runs(call -> addSeveral(call, new BloomOptions(call))),
-                writing("bf.insert", -4, BLOOM).runs(call -> addSeveral(call, BloomOptions.ofInsert(call))),
+                writing("bf.madd", -3, BLOOM)
+                        .portability(Portability.REDIS_8_OR_VALKEY_9)
+                        .runs(call -> addSeveral(call, new BloomOptions(call))),
+                // As effects, BF.INSERT and BF.LOAD create Valkey's kind of filter.
+                writing("bf.insert", -4, BLOOM)
+                        .portability(Portability.VALKEY_9)
+                        .runs(call -> addSeveral(call, BloomOptions.ofInsert(call))),
                 reading("bf.exists", 3, BLOOM).flags(FAST).runs(call -> lookUp(call)
                         .accept(call.argument(2))),
                 reading("bf.mexists", -3, BLOOM).flags(FAST).runs(call -> replyForEachItem(call, lookUp(call))),
@@ -72,7 +78,7 @@ final class BloomCommands {
                 reading("bf.debug", 2, BLOOM).runs(BloomCommands::debug),
                 reading("bf.scandump", 3, BLOOM).runs(BloomCommands::scanDump),
                 writing("bf.loadchunk", 4, BLOOM).runs(BloomCommands::loadChunk),
-                writing("bf.load", 3, BLOOM).runs(BloomCommands::load));
+                writing("bf.load", 3, BLOOM).portability(Portability.VALKEY_9).runs(BloomCommands::load));
     }
 
     private static BloomFilter read(Call call) {

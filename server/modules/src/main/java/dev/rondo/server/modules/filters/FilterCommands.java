@@ -5,6 +5,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.datatype.Value;
@@ -44,12 +45,15 @@ final class FilterCommands {
 
     /** A destination and counted sources. The destination is locked even if the count is wrong. */
     static CommandSpec merging(String name, Category category) {
-        return writing(name, -4, category).countedKeys(2, "RO", "access").keyFinder(arguments -> {
-            Long count = Arguments.longOrNull(arguments[2]);
-            int sources = count == null || count < 0 || count > arguments.length - 3 ? 0 : count.intValue();
-            return IntStream.concat(IntStream.of(1), IntStream.range(3, 3 + sources))
-                    .toArray();
-        });
+        return writing(name, -4, category)
+                .countedKeys(2, "RO", "access")
+                .keyFinder(arguments -> {
+                    Long count = Arguments.longOrNull(arguments[2]);
+                    int sources = count == null || count < 0 || count > arguments.length - 3 ? 0 : count.intValue();
+                    return IntStream.concat(IntStream.of(1), IntStream.range(3, 3 + sources))
+                            .toArray();
+                })
+                .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY);
     }
 
     // ---- arguments ----

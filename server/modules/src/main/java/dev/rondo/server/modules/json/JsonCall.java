@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.modules.json.JsonWriter.Layout;
 import dev.rondo.server.resp.ReplyWriter;
@@ -70,7 +71,10 @@ final class JsonCall {
     }
 
     private static CommandSpec onKey(String name, int arity, String... keyFlags) {
-        return command(name, arity).acl(Category.JSON).keys(1, 1, 1, keyFlags);
+        return command(name, arity)
+                .acl(Category.JSON)
+                .keys(1, 1, 1, keyFlags)
+                .portability(Portability.REDIS_8_OR_VALKEY_9);
     }
 
     // ---- arguments ----

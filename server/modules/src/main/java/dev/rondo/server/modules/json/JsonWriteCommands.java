@@ -8,8 +8,10 @@ import static dev.rondo.server.modules.json.JsonCall.writing;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.resp.Ascii;
 import java.util.LinkedHashMap;
@@ -36,6 +38,8 @@ final class JsonWriteCommands {
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .keys(1, -1, 3, "RW", "access", "update")
                         .acl(Category.JSON)
+                        .crossSlotWrite(CrossSlotWrite.forEach("JSON.SET", 3))
+                        .portability(Portability.REDIS_8_OR_VALKEY_9)
                         .runs(body(JsonWriteCommands::mset)),
                 growing("json.merge", -4, JsonWriteCommands::merge),
                 writing("json.del", -2, JsonWriteCommands::del),

@@ -8,6 +8,7 @@ import dev.rondo.server.command.CallKeys;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
@@ -18,6 +19,7 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Slot;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -38,12 +40,14 @@ final class KeyCommands {
                         .acl(Category.KEYSPACE)
                         .keys(1, -1, 1, "RM", "delete")
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                        .crossSlotWrite(CrossSlotWrite.forEach("DEL", 1))
                         .runs(call -> delete(call, false)),
                 command("unlink", -2)
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.KEYSPACE)
                         .keys(1, -1, 1, "RM", "delete")
                         .tips("request_policy:multi_shard", "response_policy:agg_sum")
+                        .crossSlotWrite(CrossSlotWrite.forEach("DEL", 1))
                         .runs(call -> delete(call, true)),
                 command("exists", -2)
                         .flags(Flag.READONLY, Flag.FAST)
@@ -67,12 +71,14 @@ final class KeyCommands {
                         .acl(Category.KEYSPACE)
                         .keys(1, 1, 1, "RW", "access", "delete")
                         .keys(2, 2, 1, "OW", "update")
+                        .crossSlotWrite(KeyCommands::splitRename)
                         .runs(call -> rename(call, false)),
                 command("renamenx", 3)
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.KEYSPACE)
                         .keys(1, 1, 1, "RW", "access", "delete")
                         .keys(2, 2, 1, "OW", "insert")
+                        .crossSlotWrite(KeyCommands::splitRename)
                         .runs(call -> rename(call, true)),
                 command("copy", -3)
                         .flags(Flag.WRITE, Flag.DENYOOM)
@@ -80,6 +86,7 @@ final class KeyCommands {
                         .keys(1, 1, 1, "RO", "access")
                         .keys(2, 2, 1, "OW", "update")
                         .otherDatabase(KeyCommands::databaseOfCopy)
+                        .crossSlotWrite(CrossSlotWrite.TO_LAST_KEY)
                         .runs(KeyCommands::copy),
                 command("move", 3)
                         .flags(Flag.WRITE, Flag.FAST)
@@ -271,5 +278,11 @@ final class KeyCommands {
     private static int databaseOrNone(byte[] number) {
         @Nullable Long value = Arguments.longOrNull(number);
         return value == null || value < 0 || value > Integer.MAX_VALUE ? DATABASE_NOT_GIVEN : (int) (long) value;
+    }
+
+    private static void splitRename(byte[][] arguments, byte[][] keys, CrossSlotWrite.Target target)
+            throws IOException {
+        target.runOnCopies(keys[1]);
+        target.write("DEL", keys[0]);
     }
 }

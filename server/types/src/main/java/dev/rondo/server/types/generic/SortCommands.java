@@ -6,6 +6,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
@@ -45,6 +46,7 @@ final class SortCommands {
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .unknownKeys("OW", "update")
                         .keyFinder(SortOptions::keyPositions)
+                        .crossSlotWrite(CrossSlotWrite.TO_LAST_KEY)
                         .runs(call -> sort(call, true)),
                 sorting("sort_ro")
                         .flags(Flag.READONLY)

@@ -7,8 +7,10 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.PartialSort;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.types.zset.SortedSetCommands;
@@ -37,6 +39,8 @@ final class GeoSearchCommands {
                         .acl(Category.GEO)
                         .keys(1, 1, 1, "OW", "update")
                         .keys(2, 2, 1, "RO", "access")
+                        .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY)
+                        .portability(Portability.VALKEY_9.when(effect -> Arguments.contains(effect, 3, "bypolygon")))
                         .runs(call -> search(call, 2, GeoQuery.Form.SEARCH_STORE, true)),
                 storing("georadius", -6, 6).runs(call -> search(call, 1, GeoQuery.Form.RADIUS, true)),
                 storing("georadiusbymember", -5, 5).runs(call -> search(call, 1, GeoQuery.Form.RADIUS_BY_MEMBER, true)),
@@ -57,7 +61,8 @@ final class GeoSearchCommands {
                 .keys(1, 1, 1, "RO", "access")
                 .keyBehind("STORE", optionsAt, "OW", "update")
                 .keyBehind("STOREDIST", optionsAt, "OW", "update")
-                .keyFinder(GeoSearchCommands::keyPositions);
+                .keyFinder(GeoSearchCommands::keyPositions)
+                .crossSlotWrite(CrossSlotWrite.TO_LAST_KEY);
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.ExpiryOption;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.hash.FieldOptions.Option;
 import java.util.ArrayList;
@@ -31,7 +32,9 @@ final class HashExpiryCommands {
                 expiring("hexpire").runs(call -> expire(call, ExpiryOption.EX)),
                 expiring("hpexpire").runs(call -> expire(call, ExpiryOption.PX)),
                 expiring("hexpireat").runs(call -> expire(call, ExpiryOption.EXAT)),
-                expiring("hpexpireat").runs(call -> expire(call, ExpiryOption.PXAT)),
+                expiring("hpexpireat")
+                        .portability(Portability.REDIS_7_4_OR_VALKEY_9)
+                        .runs(call -> expire(call, ExpiryOption.PXAT)),
                 telling("httl")
                         .tips("nondeterministic_output")
                         .runs(call -> tell(call, timeLeft(call).andThen(HashExpiryCommands::seconds))),
@@ -42,6 +45,7 @@ final class HashExpiryCommands {
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.HASH)
                         .keys(1, 1, 1, "RW", "update")
+                        .portability(Portability.REDIS_7_4_OR_VALKEY_9)
                         .runs(HashExpiryCommands::persist));
     }
 

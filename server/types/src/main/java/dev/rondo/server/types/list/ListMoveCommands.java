@@ -8,12 +8,14 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -59,7 +61,8 @@ final class ListMoveCommands {
                 .flags(Flag.WRITE, Flag.DENYOOM)
                 .acl(Category.LIST)
                 .keys(1, 1, 1, "RW", "access", "delete")
-                .keys(2, 2, 1, "RW", "insert");
+                .keys(2, 2, 1, "RW", "insert")
+                .crossSlotWrite(ListMoveCommands::splitMove);
     }
 
     private static CommandSpec pop(String name) {
@@ -206,5 +209,15 @@ final class ListMoveCommands {
             throw CommandException.syntax();
         }
         return count;
+    }
+
+    private static void splitMove(byte[][] arguments, byte[][] keys, CrossSlotWrite.Target target) throws IOException {
+        Move move = arguments.length < 5 ? Move.RIGHT_TO_LEFT : new Move(isLeft(arguments[3]), isLeft(arguments[4]));
+        byte[] element = target.read("LINDEX", keys[0], Ascii.decimal(move.fromLeft ? 0 : -1));
+        if (element == null) {
+            throw new IOException("the target has lost the list '" + Ascii.string(keys[0]) + "'");
+        }
+        target.write(move.fromLeft ? "LPOP" : "RPOP", keys[0]);
+        target.write(move.toLeft ? "LPUSH" : "RPUSH", keys[1], element);
     }
 }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
@@ -63,7 +64,8 @@ final class SetAlgebraCommands {
                 .flags(Flag.WRITE, Flag.DENYOOM)
                 .acl(Category.SET)
                 .keys(1, 1, 1, "OW", "update")
-                .keys(2, -1, 1, "RO", "access");
+                .keys(2, -1, 1, "RO", "access")
+                .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY);
     }
 
     /** The sets of the keys {@code arguments[from..to)}, with null for a missing key. Equal keys get one object. */

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
@@ -49,6 +50,7 @@ final class SetCommands {
                         .acl(Category.SET)
                         .keys(1, 1, 1, "RW", "access", "delete")
                         .keys(2, 2, 1, "RW", "insert")
+                        .crossSlotWrite(SetCommands::splitMove)
                         .runs(SetCommands::move),
                 command("spop", -2)
                         .flags(Flag.WRITE, Flag.FAST)
@@ -268,5 +270,10 @@ final class SetCommands {
             }
         };
         scan.answer(call.reply(), cursor, from -> set.scan(from, visitor));
+    }
+
+    private static void splitMove(byte[][] arguments, byte[][] keys, CrossSlotWrite.Target target) {
+        target.write("SREM", keys[0], arguments[3]);
+        target.write("SADD", keys[1], arguments[3]);
     }
 }

@@ -10,6 +10,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -50,6 +51,7 @@ final class StreamClaimCommands {
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
+                        .portability(Portability.REDIS_8)
                         .runs(StreamClaimCommands::release));
     }
 

@@ -10,6 +10,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.keyspace.Entry;
 import java.util.List;
 
@@ -27,12 +28,14 @@ final class StreamCommands {
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
                         .tips("nondeterministic_output")
+                        .portability(Portability.REDIS_8.when(StreamCommands::trimsReferences))
                         .runs(StreamCommands::add),
                 command("xtrim", -4)
                         .flags(Flag.WRITE)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "delete")
                         .tips("nondeterministic_output")
+                        .portability(Portability.REDIS_8.when(StreamCommands::trimsReferences))
                         .runs(StreamCommands::trim),
                 command("xlen", 2)
                         .flags(Flag.READONLY, Flag.FAST)
@@ -225,5 +228,10 @@ final class StreamCommands {
         if (!holds) {
             throw new CommandException(error);
         }
+    }
+
+    /** Whether an effect has a trim that looks at consumer groups. An effect has its options in a fixed order. */
+    private static boolean trimsReferences(byte[][] effect) {
+        return Arguments.isAt(effect, 2, "maxlen", "minid") && Arguments.isAt(effect, 4, "delref", "acked");
     }
 }

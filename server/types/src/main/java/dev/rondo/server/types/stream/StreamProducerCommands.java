@@ -9,6 +9,7 @@ import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.keyspace.Entry;
 import java.util.List;
@@ -25,11 +26,13 @@ final class StreamProducerCommands {
                         .flags(Flag.WRITE, Flag.FAST)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
+                        .portability(Portability.REDIS_8)
                         .runs(StreamProducerCommands::configure),
                 command("xidmprecord", 5)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
                         .acl(Category.STREAM)
                         .keys(1, 1, 1, "RW", "update")
+                        .portability(Portability.REDIS_8)
                         .runs(StreamProducerCommands::record));
     }
 

@@ -7,9 +7,11 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
@@ -54,6 +56,9 @@ final class BitmapCommands {
                         .acl(Category.BITMAP)
                         .keys(2, 2, 1, "OW", "update")
                         .keys(3, -1, 1, "RO", "access")
+                        .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY)
+                        .portability(Portability.REDIS_8.when(
+                                effect -> !Arguments.isAt(effect, 1, "and", "or", "xor", "not")))
                         .runs(BitmapCommands::combine));
     }
 

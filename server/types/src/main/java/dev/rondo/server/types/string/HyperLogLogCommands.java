@@ -6,6 +6,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
@@ -55,6 +56,7 @@ final class HyperLogLogCommands {
                         .acl(Category.HYPERLOGLOG)
                         .keys(1, 1, 1, "RW", "access", "insert")
                         .keys(2, -1, 1, "RO", "access")
+                        .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY)
                         .runs(HyperLogLogCommands::merge),
                 command("pfdebug", 3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.ADMIN)

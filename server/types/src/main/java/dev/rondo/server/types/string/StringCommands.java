@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Entries;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.ExpiryOption;
@@ -19,6 +20,7 @@ import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -85,11 +87,13 @@ final class StringCommands {
                         .acl(Category.STRING)
                         .keys(1, -1, 2, "OW", "update")
                         .tips("request_policy:multi_shard", "response_policy:all_succeeded")
+                        .crossSlotWrite(CrossSlotWrite.forEach("SET", 2))
                         .runs(StringCommands::mSet),
                 command("msetnx", -3)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, -1, 2, "OW", "insert")
+                        .crossSlotWrite(CrossSlotWrite.forEach("SET", 2))
                         .runs(StringCommands::mSetNx),
                 command("msetex", -4)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.MOVABLEKEYS)
@@ -97,6 +101,7 @@ final class StringCommands {
                         .countedPairs(1, "OW", "update")
                         .tips("request_policy:multi_shard", "response_policy:all_succeeded")
                         .splitsIf(StringCommands::hasOnlyExpiry)
+                        .crossSlotWrite(StringCommands::splitMSetEx)
                         .runs(StringCommands::mSetEx));
     }
 
@@ -356,6 +361,17 @@ final class StringCommands {
         } else {
             StringBytes string = Entries.bytesOf(entry);
             string.reply(reply, 0, string.length());
+        }
+    }
+
+    /** A SET for each key, with the options of the command. */
+    private static void splitMSetEx(byte[][] arguments, byte[][] keys, CrossSlotWrite.Target target) {
+        List<byte[]> all = List.of(arguments);
+        int optionsAt = 2 + 2 * keys.length;
+        for (int i = 2; i < optionsAt; i += 2) {
+            List<byte[]> set = new ArrayList<>(all.subList(i, i + 2));
+            set.addAll(all.subList(optionsAt, all.size()));
+            target.write("SET", set.toArray(byte[][]::new));
         }
     }
 }

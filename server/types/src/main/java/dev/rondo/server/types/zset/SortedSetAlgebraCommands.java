@@ -8,10 +8,13 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Portability;
 import dev.rondo.server.command.RepeatedKeys;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -75,9 +78,13 @@ final class SortedSetAlgebraCommands {
     static List<CommandSpec> commands() {
         return List.of(
                 reading("zunion").runs(call -> run(call, Operation.UNION, Use.REPLY)),
-                storing("zunionstore").runs(call -> run(call, Operation.UNION, Use.STORE)),
+                storing("zunionstore")
+                        .portability(Portability.REDIS_8.when(SortedSetAlgebraCommands::aggregatesByCount))
+                        .runs(call -> run(call, Operation.UNION, Use.STORE)),
                 reading("zinter").runs(call -> run(call, Operation.INTERSECTION, Use.REPLY)),
-                storing("zinterstore").runs(call -> run(call, Operation.INTERSECTION, Use.STORE)),
+                storing("zinterstore")
+                        .portability(Portability.REDIS_8.when(SortedSetAlgebraCommands::aggregatesByCount))
+                        .runs(call -> run(call, Operation.INTERSECTION, Use.STORE)),
                 reading("zintercard").runs(call -> run(call, Operation.INTERSECTION, Use.COUNT)),
                 reading("zdiff").runs(call -> run(call, Operation.DIFFERENCE, Use.REPLY)),
                 storing("zdiffstore").runs(call -> run(call, Operation.DIFFERENCE, Use.STORE)));
@@ -95,7 +102,8 @@ final class SortedSetAlgebraCommands {
                 .flags(Flag.WRITE, Flag.DENYOOM, Flag.MOVABLEKEYS)
                 .acl(Category.SORTEDSET)
                 .keys(1, 1, 1, "OW", "update")
-                .countedKeys(2, "RO", "access");
+                .countedKeys(2, "RO", "access")
+                .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY);
     }
 
     private static void run(Call call, Operation operation, Use use) {
@@ -287,5 +295,9 @@ final class SortedSetAlgebraCommands {
             sorted[0].forEach(counter);
         }
         return size[0];
+    }
+
+    private static boolean aggregatesByCount(byte[][] effect) {
+        return Arguments.contains(effect, 3 + (int) Ascii.toLong(effect[2]), "count");
     }
 }

@@ -7,6 +7,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CrossSlotWrite;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyExpiry;
@@ -50,6 +51,7 @@ public final class SortedSetRangeCommands {
                         .acl(Category.SORTEDSET)
                         .keys(1, 1, 1, "OW", "update")
                         .keys(2, 2, 1, "RO", "access")
+                        .crossSlotWrite(CrossSlotWrite.TO_FIRST_KEY)
                         .runs(SortedSetRangeCommands::rangeStore),
                 removing("zremrangebyrank")
                         .runs(call ->

@@ -17,6 +17,7 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Faults;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RetryCommandException;
+import dev.rondo.server.dispatch.observer.Observers;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.resp.RequestDecoder;

@@ -9,6 +9,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.ErrorStats;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.dispatch.observer.Observers;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.net.NetworkStats;

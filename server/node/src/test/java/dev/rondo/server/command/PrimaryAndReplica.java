@@ -9,7 +9,7 @@ import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.Value;
-import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;

@@ -12,7 +12,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Quarantine;
-import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;

@@ -21,7 +21,7 @@ import dev.rondo.server.cluster.transaction.Transactions;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;

@@ -22,7 +22,7 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.Condition;
-import dev.rondo.server.dispatch.Replayer;
+import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;

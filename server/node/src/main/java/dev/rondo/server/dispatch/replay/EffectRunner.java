@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.replay;
 
 import static java.util.Objects.requireNonNullElse;
 

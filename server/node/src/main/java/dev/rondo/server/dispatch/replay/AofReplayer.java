@@ -1,8 +1,11 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.replay;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.dispatch.CommandSlots;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.SlotLocks;

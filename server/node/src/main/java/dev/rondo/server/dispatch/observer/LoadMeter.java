@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.observer;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Clock;

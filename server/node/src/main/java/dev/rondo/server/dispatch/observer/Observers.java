@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.observer;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
@@ -70,7 +70,7 @@ public final class Observers {
     }
 
     /** Whether the durations of commands are recorded (latency-tracking). */
-    boolean isTimingCommands() {
+    public boolean isTimingCommands() {
         return timesCommands;
     }
 
@@ -109,7 +109,7 @@ public final class Observers {
     }
 
     /** Called after each command, including those of scripts. {@code client} is null if the command has no client. */
-    void took(@Nullable Client client, CommandSpec spec, byte[][] arguments, long tookNs) {
+    public void took(@Nullable Client client, CommandSpec spec, byte[][] arguments, long tookNs) {
         if (tookNs >= minNs) {
             note(client, spec, arguments, tookNs);
         }
@@ -119,7 +119,7 @@ public final class Observers {
      * Called after each command that a client has sent, but not for the commands of a script, which count with their
      * script.
      */
-    void served(Client client, Keyspace keyspace, CommandSpec spec, byte[][] arguments, long tookNs, long replyBytes) {
+    public void served(Client client, Keyspace keyspace, CommandSpec spec, byte[][] arguments, long tookNs, long replyBytes) {
         if (replyBytes < largeReplyBytes && !load.isOn() && !mayBeLarge(arguments)) {
             return;
         }
@@ -146,7 +146,7 @@ public final class Observers {
      * Shows a command to monitoring clients, unless it is an administrative command. If that fails, these clients are
      * disconnected. The command must not fail, because its changes are made but not committed yet.
      */
-    void show(Call call, CommandSpec spec, byte[][] arguments, boolean inScript) {
+    public void show(Call call, CommandSpec spec, byte[][] arguments, boolean inScript) {
         Client client = Client.orNull(call);
         if (monitors.isPresent() && client != null && !spec.is(Flag.ADMIN)) {
             String origin = inScript ? "lua" : client.origin().address();

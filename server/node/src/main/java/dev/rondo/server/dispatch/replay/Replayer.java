@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.replay;
 
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;

@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.observer;
 
 import dev.rondo.runtime.Guard;
 import dev.rondo.server.client.Client;

@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch;
+package dev.rondo.server.dispatch.observer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -251,7 +251,8 @@ public final class CommandTester {
         }
 
         Object value(byte[] key) {
-            return locked(on -> on.peek(key) == null ? null : on.peek(key).value());
+            return locked(on ->
+                    on.keys().peek(key) == null ? null : on.keys().peek(key).value());
         }
 
         Map<String, Long> digests() {

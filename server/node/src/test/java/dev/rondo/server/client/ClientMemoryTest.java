@@ -74,7 +74,7 @@ class ClientMemoryTest {
 
         @Override
         public void closed(Connection connection) {
-            clients.closedClient.of(connection);
+            clients.closed(Client.of(connection));
         }
     }
 
@@ -217,7 +217,7 @@ class ClientMemoryTest {
         CompletableFuture<Void> free = new CompletableFuture<>();
         connection.loop().execute(free::join);
         try {
-            client.push(Ascii.bytes("+" + TEXT + "\r\n"), () -> true);
+            client.connection().push(Ascii.bytes("+" + TEXT + "\r\n"), () -> true);
             awaitGrowth();
         } finally {
             free.complete(null);
@@ -232,6 +232,7 @@ class ClientMemoryTest {
 
     @Test
     void subscriptionsCount() {
-        assertFollows(() -> client.subscriptions(1, 0, 0, BYTES), () -> client.subscriptions(0, 0, 0, 0));
+        assertFollows(() -> client.subscriptions().changed(1, 0, 0, BYTES), () -> client.subscriptions()
+                .changed(0, 0, 0, 0));
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.Tracking;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
@@ -112,8 +113,8 @@ class ExecutionTest {
     @Test
     void anExpiryIsCommittedAlthoughTheKeyCannotBeTracked() {
         run(new ReplyWriter(), 0, "SET k v PX 5");
-        client.cache((ClientCache) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ClientCache.class}, (self, method, with) -> {
+        client.tracking((Tracking) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Tracking.class}, (self, method, with) -> {
                     throw new IllegalStateException("of a test");
                 }));
 

@@ -106,9 +106,9 @@ class ListenerTest {
         byte[][] local = headerFor("127.0.0.1");
         Client link = clientOn(connectFrom("127.0.0.1"));
         LinkHeaders.apply(link, remote);
-        assertFalse(link.isFromThisHost());
+        assertFalse(link.origin().isThisHost());
         LinkHeaders.apply(link, local);
-        assertTrue(link.isFromThisHost());
+        assertTrue(link.origin().isThisHost());
     }
 
     private byte[][] headerFor(String address) {

@@ -119,7 +119,8 @@ public final class Observers {
      * Called after each command that a client has sent, but not for the commands of a script, which count with their
      * script.
      */
-    public void served(Client client, Keyspace keyspace, CommandSpec spec, byte[][] arguments, long tookNs, long replyBytes) {
+    public void served(
+            Client client, Keyspace keyspace, CommandSpec spec, byte[][] arguments, long tookNs, long replyBytes) {
         if (replyBytes < largeReplyBytes && !load.isOn() && !mayBeLarge(arguments)) {
             return;
         }

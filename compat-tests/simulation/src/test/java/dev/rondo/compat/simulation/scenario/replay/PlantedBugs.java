@@ -136,14 +136,14 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
                     crash();
                 }),
                 write("bug.misname", 2, call -> {
-                    call.propagate(Ascii.bytes("INCR"), call.argument(1));
+                    call.effects().propagate(Ascii.bytes("INCR"), call.argument(1));
                     call.reply().ok();
                 }),
                 command("bug.sum", 2)
                         .flags(Flag.READONLY)
                         .keys(1, 1, 1, "RO", "access")
                         .runs(call -> {
-                            Sum sum = call.read(call.argument(1), Sum.class);
+                            Sum sum = call.keys().read(call.argument(1), Sum.class);
                             call.reply().integer(sum == null ? 0 : sum.total);
                         }),
                 command("bug.compute", 1).routing(Routing.ANY_NODE).runs(call -> {
@@ -161,22 +161,22 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
 
     private static void add(Call call) {
         long number = call.longArgument(2);
-        Entry entry = call.writeOrAdd(call.argument(1), Sum.class, Sum::new);
+        Entry entry = call.keys().writeOrAdd(call.argument(1), Sum.class, Sum::new);
         Entries.valueOf(entry, Sum.class).total += number;
-        call.changed(entry, EventClass.MODULE, "bug.add");
+        call.keys().changed(entry, EventClass.MODULE, "bug.add");
         call.reply().ok();
     }
 
     private static void addWronglyInReplay(Call call, Runnable endOfReplay) {
         add(call);
         if (call.isApplying()) {
-            Entries.valueOf(call.write(call.argument(1)), Sum.class).total += 1000;
+            Entries.valueOf(call.keys().write(call.argument(1)), Sum.class).total += 1000;
             endOfReplay.run();
         }
     }
 
     private static void reportChange(Call call) {
-        call.changed(call.write(call.argument(1)));
+        call.keys().changed(call.keys().write(call.argument(1)));
     }
 
     private static void crash() {

@@ -23,8 +23,8 @@ public final class BaseLibrary {
     /** Adds the functions to a table of global variables. */
     public static void addTo(LuaTable globals) {
         globals.put("_VERSION", LuaString.of("Lua 5.1"));
-        globals.put("pcall", Control.PCALL);
-        globals.put("xpcall", Control.XPCALL);
+        globals.put("pcall", ControlFunction.PCALL);
+        globals.put("xpcall", ControlFunction.XPCALL);
         globals.put("next", NEXT);
         add(globals, "assert", BaseLibrary::check);
         add(globals, "error", BaseLibrary::error);

@@ -72,7 +72,7 @@ final class Code {
     }
 
     /** Sets the target of the jumps to the next instruction. */
-    void land(Jumps jumps) {
+    void patchToHere(Jumps jumps) {
         jumps.from.forEach(from -> direct(from, size));
     }
 

@@ -12,11 +12,11 @@ public final class CoroutineLibrary {
     public static LuaTable module() {
         LuaTable module = new LuaTable(0, 6);
         BaseLibrary.add(module, "create", call -> results(create(call)));
-        module.put("resume", Control.RESUME);
+        module.put("resume", ControlFunction.RESUME);
         BaseLibrary.add(module, "running", call -> results(call.machine().running()));
         BaseLibrary.add(module, "status", CoroutineLibrary::status);
         BaseLibrary.add(module, "wrap", call -> results(new Coroutine.Wrapper(create(call))));
-        module.put("yield", Control.YIELD);
+        module.put("yield", ControlFunction.YIELD);
         return module;
     }
 

@@ -180,7 +180,7 @@ final class ExpressionCompiler {
         code.jump(binary.line(), end);
         code.free(target);
         push(binary.right);
-        code.land(end);
+        code.patchToHere(end);
     }
 
     private void truthValue(Expression expression) throws SyntaxError {
@@ -190,9 +190,9 @@ final class ExpressionCompiler {
         condition(expression, true, isTrue);
         code.emit(expression.line(), Op.MOVE, target, code.constant(false), 0);
         code.jump(expression.line(), end);
-        code.land(isTrue);
+        code.patchToHere(isTrue);
         code.emit(expression.line(), Op.MOVE, target, code.constant(true), 0);
-        code.land(end);
+        code.patchToHere(end);
     }
 
     // ---- conditions ----
@@ -228,7 +228,7 @@ final class ExpressionCompiler {
         Code.Jumps decided = new Code.Jumps();
         condition(binary.left, decides, decided);
         condition(binary.right, truth, to);
-        code.land(decided);
+        code.patchToHere(decided);
     }
 
     private static int comparison(Operator operator) {

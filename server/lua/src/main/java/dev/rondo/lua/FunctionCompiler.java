@@ -225,12 +225,12 @@ final class FunctionCompiler {
             if (i < statement.branches().size() - 1 || statement.otherwise() != null) {
                 code.jump(branch.condition().line(), end);
             }
-            code.land(otherwise);
+            code.patchToHere(otherwise);
         }
         if (statement.otherwise() != null) {
             block(statement.otherwise());
         }
-        code.land(end);
+        code.patchToHere(end);
     }
 
     private void whileLoop(Statement.While loop) throws SyntaxError {
@@ -239,7 +239,7 @@ final class FunctionCompiler {
         expressions.condition(loop.condition(), false, end);
         loopBlock(loop.block(), end);
         code.jumpBack(loop.line(), begin);
-        code.land(end);
+        code.patchToHere(end);
     }
 
     private void loopBlock(Statement.Block block, Code.Jumps end) throws SyntaxError {
@@ -259,7 +259,7 @@ final class FunctionCompiler {
         breaks.pop();
         expressions.condition(loop.condition(), true, end);
         code.jumpBack(loop.condition().line(), begin);
-        code.land(end);
+        code.patchToHere(end);
         code.free(mark);
     }
 
@@ -276,7 +276,7 @@ final class FunctionCompiler {
         loopBlock(loop.block(), end);
         code.direct(prepare, code.here());
         code.direct(code.emit(loop.line(), Op.FOR_LOOP, base, 0, 0), begin);
-        code.land(end);
+        code.patchToHere(end);
         code.free(base);
     }
 
@@ -294,11 +294,11 @@ final class FunctionCompiler {
             share(variable, loop.line());
         }
         loopBlock(loop.block(), end);
-        code.land(next);
+        code.patchToHere(next);
         int results = loop.variables().size();
         code.emit(loop.line(), Op.ITERATE, base, 0, results, null, VariableName.GENERATOR);
         code.direct(code.emit(loop.line(), Op.ITERATE_LOOP, base, 0, 0), begin);
-        code.land(end);
+        code.patchToHere(end);
         code.free(base);
     }
 }

@@ -49,7 +49,7 @@ final class Operations {
     static boolean isFunction(@Nullable Object value) {
         return value instanceof Closure
                 || value instanceof HostFunction
-                || value instanceof Control
+                || value instanceof ControlFunction
                 || value instanceof Coroutine.Wrapper;
     }
 

@@ -6,7 +6,7 @@ public interface Supervisor {
     /**
      * Called every few microseconds to milliseconds.
      *
-     * @param canMove whether this method may throw a {@link MoveException}
+     * @param canMove whether this method may throw a {@link ThreadSwitchException}
      * @param wantedBytes number of bytes that the script is about to allocate
      * @throws LuaError to end the script, or the operation that needs too much memory
      */

@@ -76,7 +76,7 @@ public final class VirtualMachine {
     public @Nullable Object[] call(@Nullable Object function, @Nullable Object... arguments) {
         if (isInHost || hostCalls > 0) {
             if (mayMove) {
-                throw new MoveException(); // the calling host function could not restart after this
+                throw new ThreadSwitchException(); // the calling host function could not restart after this
             }
             spend(1);
         }
@@ -95,7 +95,7 @@ public final class VirtualMachine {
         return resume();
     }
 
-    /** Continues the function that a {@link MoveException} has interrupted. This can happen in any thread. */
+    /** Continues the function that a {@link ThreadSwitchException} has interrupted. This can happen in any thread. */
     public @Nullable Object[] resume() {
         hostCalls++;
         try {
@@ -106,7 +106,8 @@ public final class VirtualMachine {
     }
 
     /**
-     * Sets whether to throw {@link MoveException}s. They are for threads that can't wait and must not be busy for long.
+     * Sets whether to throw {@link ThreadSwitchException}s. They are for threads that can't wait and must not be busy
+     * for long.
      */
     public void mayMove(boolean yes) {
         mayMove = yes;
@@ -131,7 +132,7 @@ public final class VirtualMachine {
     /** Called before work that takes {@code steps} steps. None of the work may have been done yet. */
     public void beforeLongWork(long steps) {
         if (mayMove && steps > BUDGET) {
-            throw new MoveException();
+            throw new ThreadSwitchException();
         }
     }
 
@@ -149,7 +150,7 @@ public final class VirtualMachine {
     /** Called before a host function calls itself. {@code level} is the nesting depth. */
     public void beforeDeepWork(int level) {
         if (mayMove && level > MAX_LEVELS) {
-            throw new MoveException(); // the thread may have a small stack
+            throw new ThreadSwitchException(); // the thread may have a small stack
         }
     }
 
@@ -370,7 +371,7 @@ public final class VirtualMachine {
     private @Nullable Object[] callHost(
             HostFunction host, @Nullable Frame frame, @Nullable Object[] values, int from, int count) {
         if (mayMove && isInHost) {
-            throw new MoveException();
+            throw new ThreadSwitchException();
         }
         int mark = heldCount;
         boolean wasInHost = isInHost;
@@ -392,7 +393,7 @@ public final class VirtualMachine {
 
     private Frame callSpecial(
             @Nullable Object function, Frame frame, @Nullable Object[] arguments, int target, int wanted) {
-        if (function instanceof Control control) {
+        if (function instanceof ControlFunction control) {
             try {
                 return control(control, new Arguments(this, frame, arguments, 0, arguments.length), target, wanted);
             } catch (LuaError e) {
@@ -420,7 +421,7 @@ public final class VirtualMachine {
         return callSpecial(metamethod, frame, all, target, wanted);
     }
 
-    private Frame control(Control control, Arguments arguments, int target, int wanted) {
+    private Frame control(ControlFunction control, Arguments arguments, int target, int wanted) {
         switch (control) {
             case PCALL -> {
                 Object function = arguments.isMissing(1) ? true : arguments.get(1); // as Redis does
@@ -532,7 +533,7 @@ public final class VirtualMachine {
                 return execute();
             } catch (LuaError e) {
                 unwind(e);
-            } catch (MoveException e) {
+            } catch (ThreadSwitchException e) {
                 present().next--; // the instruction restarts
                 throw e;
             } catch (StackOverflowError e) {
@@ -808,7 +809,7 @@ public final class VirtualMachine {
             frame.take(a + 3, results, callHost(host, frame, registers, a + 1, 2));
             return frame;
         }
-        if (function instanceof Control) { // Lua 5.1 calls it from C
+        if (function instanceof ControlFunction) { // Lua 5.1 calls it from C
             return push(Trampoline.closure(function), registers, a + 1, 2, Mode.ITERATION, a + 3, results);
         }
         @Nullable Object[] arguments = frame.values(a + 1, 2);

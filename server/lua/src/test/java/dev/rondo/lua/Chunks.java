@@ -79,7 +79,7 @@ final class Chunks {
     private Object[] call(Closure chunk) {
         try {
             return machine.call(chunk);
-        } catch (MoveException e) {
+        } catch (ThreadSwitchException e) {
             machine.mayMove(false);
             return machine.resume();
         }

@@ -112,7 +112,7 @@ class ConformanceTest {
     private static Chunks moving(AtomicInteger looksLeft) {
         Chunks chunks = new Chunks((machine, canMove, wantedBytes) -> {
             if (canMove && looksLeft.decrementAndGet() == 0) {
-                throw new MoveException();
+                throw new ThreadSwitchException();
             }
         });
         chunks.machine().stepsBetweenLooks(1);

@@ -93,7 +93,7 @@ public final class Arguments {
         if (number == null && !LongDouble.isInfinity(seconds)) {
             throw new CommandException("ERR timeout is not a float or out of range");
         }
-        long ms = number != null ? number.thousandfoldCeiling() : seconds[0] == '-' ? Long.MIN_VALUE : Long.MAX_VALUE;
+        long ms = number != null ? number.ceilingTimesThousand() : seconds[0] == '-' ? Long.MIN_VALUE : Long.MAX_VALUE;
         if (ms < 0) {
             throw new CommandException("ERR timeout is negative");
         }

@@ -17,7 +17,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StringEditing;
@@ -102,7 +102,7 @@ public final class Call extends Invocation {
         this.commitPath = commitPath;
         this.events = events;
         this.changes = new Changes(cluster);
-        MemoryUse memory = databases.memory();
+        NodeMemory memory = databases.memory();
         this.growth = new MemoryReservation(memory::tryReserveGrowth, memory::releaseGrowth);
         this.working = new MemoryReservation(memory::tryReserve, memory::release);
     }
@@ -299,7 +299,7 @@ public final class Call extends Invocation {
             return;
         }
         requireEffectRoom(0, 0);
-        MemoryUse memory = databases().memory();
+        NodeMemory memory = databases().memory();
         // The effects of a script stay on the heap until it ends, and are then encoded.
         boolean hasTooManyEffects =
                 scriptEffectBytes > MemoryBudget.UNRESERVED_BYTES && 2 * scriptEffectBytes > memory.clientLimitBytes();

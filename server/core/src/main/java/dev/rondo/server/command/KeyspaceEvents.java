@@ -44,7 +44,7 @@ public final class KeyspaceEvents {
     /** The channels of this node. */
     public interface Channels {
         /** Whether nobody has subscribed to any channel or pattern. */
-        boolean isUnheard();
+        boolean hasNoSubscribers();
 
         /** Delivers a message to the subscribers on this node, and returns their number. */
         int deliver(byte[] channel, byte[] message);
@@ -86,7 +86,7 @@ public final class KeyspaceEvents {
      * @param subkeys empty if the event concerns the whole key
      */
     public void publish(String event, int database, byte[] key, List<byte[]> subkeys) {
-        if (channels.isUnheard()) {
+        if (channels.hasNoSubscribers()) {
             return;
         }
         byte[] name = Ascii.bytes(event);

@@ -112,7 +112,7 @@ public final class LongDouble {
      * 1000 times the number, rounded as the processor does, and then rounded up; the nearest long if it is out of
      * range.
      */
-    public long thousandfoldCeiling() {
+    public long ceilingTimesThousand() {
         LongDouble product = round(mantissa.multiply(powerOfTen(3)), exponent);
         // A shift to the right rounds down.
         BigInteger ceiling = product == null

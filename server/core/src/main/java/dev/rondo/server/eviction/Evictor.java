@@ -5,10 +5,10 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionDebts;
 import dev.rondo.server.keyspace.EvictionPolicy;
+import dev.rondo.server.keyspace.EvictionRequests;
 import dev.rondo.server.keyspace.EvictionRules;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +24,8 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>It must be called with no slot locked. It takes one lock at a time and never waits for a lock.
  *   <li>It evicts only from slots that this node serves, and skips slots that a script occupies.
- *   <li>A node with replicas evicts only its {@link EvictionDebts}. Otherwise the writes of other primaries would
- *       drive out all of its own keys.
+ *   <li>A node with replicas evicts only for its {@link EvictionRequests}. Otherwise the writes of other primaries
+ *       would drive out all of its own keys.
  *   <li>An eviction has the same consequences as a deletion by a command: an effect, a keyspace event, and
  *       notifications for clients that watch or cache the key.
  * </ul>
@@ -55,8 +55,8 @@ public final class Evictor {
 
     private final NodeRuntime runtime;
     private final Databases databases;
-    private final MemoryUse memory;
-    private final EvictionDebts debts;
+    private final NodeMemory memory;
+    private final EvictionRequests requests;
     private final BooleanSupplier mayEvict;
     private final Clock clock;
     private final Call call;
@@ -68,7 +68,7 @@ public final class Evictor {
     private long sampledAtMs;
     private long nowMs;
     private long evictedBytes;
-    private long aheadBytes; // what keepPace has evicted beyond its aim
+    private long aheadBytes; // what keepPace has evicted beyond its target
 
     /**
      * @param call removes the keys; only this evictor may use it
@@ -81,42 +81,42 @@ public final class Evictor {
         this.mayEvict = mayEvict;
         databases = call.databases();
         memory = databases.memory();
-        debts = memory.debts();
+        requests = memory.requests();
         sample = new Sample(databases, call.random());
     }
 
     /** Whether room must be made before a request. */
     public boolean isNecessary() {
-        return memory.needsRoom() || debts.isAnyOpen();
+        return memory.needsRoom() || requests.isAnyOpen();
     }
 
     /**
-     * Evicts in proportion to a write, while this node is too full or has debts. The usual time for a request is too
-     * short if large values replace small ones.
+     * Evicts in proportion to a write, while this node is too full or owners request it. The usual time for a request
+     * is too short if large values replace small ones.
      */
     public void keepPace(long writtenBytes) {
         boolean isTooFull = ownExcessBytes() > 0;
-        if (!(isTooFull || debts.isAnyOpen()) || !mayEvict.getAsBoolean()) {
+        if (!(isTooFull || requests.isAnyOpen()) || !mayEvict.getAsBoolean()) {
             return;
         }
         aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
-        long aimBytes = evictedBytes - aheadBytes;
+        long targetBytes = evictedBytes - aheadBytes;
         evict(
-                () -> Math.min(aimBytes - evictedBytes, isTooFull ? ownExcessBytes() : debts.leastOpenBytes()),
-                isTooFull ? any -> true : debts::isOpenFor,
+                () -> Math.min(targetBytes - evictedBytes, isTooFull ? ownExcessBytes() : requests.leastOpenBytes()),
+                isTooFull ? any -> true : requests::isOpenFor,
                 MAX_NS);
-        aheadBytes = Math.max(0, evictedBytes - aimBytes);
+        aheadBytes = Math.max(0, evictedBytes - targetBytes);
     }
 
-    /** What this node evicts without waiting for debts, which can come late. */
+    /** What this node evicts without waiting for the requests of owners, which can come late. */
     private long ownExcessBytes() {
         return memory.bytesAbove(memory.evictsAlone() ? memory.limitBytes() : memory.toleratedBytes());
     }
 
     /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
     public void evictBytes(long bytes) {
-        long aimBytes = evictedBytes + bytes;
-        evict(() -> mayEvict.getAsBoolean() ? aimBytes - evictedBytes : 0, any -> true, MAX_NS);
+        long targetBytes = evictedBytes + bytes;
+        evict(() -> mayEvict.getAsBoolean() ? targetBytes - evictedBytes : 0, any -> true, MAX_NS);
     }
 
     /** Makes room before a request. Returns false if memory is exhausted and no key may be evicted. */
@@ -136,7 +136,7 @@ public final class Evictor {
         if (memory.evictsAlone() && memory.isOver()) {
             evict(this::ownExcessBytes, any -> true, budgetNs);
         } else {
-            evict(debts::leastOpenBytes, debts::isOpenFor, budgetNs);
+            evict(requests::leastOpenBytes, requests::isOpenFor, budgetNs);
         }
         boolean isOver = memory.isOver();
         memory.exceeds(isOver);
@@ -177,9 +177,9 @@ public final class Evictor {
 
     /** Takes one step towards freeing so many bytes. Returns false if no victim was left. */
     private boolean evictVictims(long bytes, IntPredicate from) {
-        long aimBytes = evictedBytes + Math.min(bytes, BYTES_PER_STEP);
+        long targetBytes = evictedBytes + Math.min(bytes, BYTES_PER_STEP);
         int evicted = 0;
-        while (evicted < KEYS_PER_STEP && evictedBytes < aimBytes) {
+        while (evicted < KEYS_PER_STEP && evictedBytes < targetBytes) {
             int key = victims.next();
             if (key == Victims.NONE) {
                 break;
@@ -221,7 +221,7 @@ public final class Evictor {
             }
             long freedBytes = beforeBytes - slot.bytes();
             evictedBytes += freedBytes;
-            debts.evicted(slot, freedBytes);
+            requests.evicted(slot, freedBytes);
             return slot;
         });
     }

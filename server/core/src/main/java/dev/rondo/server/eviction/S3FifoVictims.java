@@ -2,11 +2,11 @@ package dev.rondo.server.eviction;
 
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.GhostQueue;
-import dev.rondo.server.keyspace.S3FifoMark;
+import dev.rondo.server.keyspace.S3FifoField;
 
 /**
  * S3-FIFO (Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023, algorithm 1) on the keys of a
- * sample. Their {@link S3FifoMark}s tell their queues and their order, so the node needs no lists of all keys.
+ * sample. Their {@link S3FifoField}s tell their queues and their order, so the node needs no lists of all keys.
  *
  * <ul>
  *   <li>While the small queue has a tenth of the keys, its oldest key leaves it. A key with two uses moves to the main
@@ -17,7 +17,7 @@ import dev.rondo.server.keyspace.S3FifoMark;
 final class S3FifoVictims implements Victims {
     private static final int SMALL_DIVISOR = 10;
     private static final int USES_FOR_MAIN = 2;
-    /** The small queue grows between two visits of the hand by what a visit evicts. So visits must be frequent. */
+    /** The small queue grows between two visits of the cursor by what a visit evicts. So visits must be frequent. */
     private static final int SAMPLES_FACTOR = 2;
 
     private static final class Queue {
@@ -56,7 +56,7 @@ final class S3FifoVictims implements Victims {
         small = new Queue(sample.size());
         main = new Queue(sample.size());
         for (int key : sample.sorted(rules, nowMs)) {
-            (S3FifoMark.isInMain(sample.mark(key)) ? main : small).add(key);
+            (S3FifoField.isInMain(sample.lruField(key)) ? main : small).add(key);
         }
         int keysPerVictim = SAMPLES_FACTOR * rules.samples();
         survivors = sample.size() * (keysPerVictim - 1) / keysPerVictim;
@@ -78,7 +78,7 @@ final class S3FifoVictims implements Victims {
 
     private int leaveSmall() {
         int key = small.remove();
-        if (S3FifoMark.uses(sample.mark(key)) < USES_FOR_MAIN) {
+        if (S3FifoField.uses(sample.lruField(key)) < USES_FOR_MAIN) {
             ghosts.add(sample.hash(key));
             return key;
         }
@@ -88,7 +88,7 @@ final class S3FifoVictims implements Victims {
 
     private int leaveMain() {
         int key = main.remove();
-        int uses = S3FifoMark.uses(sample.mark(key));
+        int uses = S3FifoField.uses(sample.lruField(key));
         if (uses == 0) {
             return key;
         }
@@ -97,7 +97,7 @@ final class S3FifoVictims implements Victims {
     }
 
     private void enterMain(int key, int uses) {
-        if (sample.setMark(key, S3FifoMark.inMain(uses, nowMs))) {
+        if (sample.setLruField(key, S3FifoField.inMain(uses, nowMs))) {
             main.add(key);
         }
     }

@@ -13,10 +13,10 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few hundred evictable keys that the {@link Hand} has passed, numbered from 0. Confined to one thread. It takes one
- * lock at a time, and never waits for one.
+ * A few hundred evictable keys that the {@link SamplingCursor} has passed, numbered from 0. Confined to one thread. It
+ * takes one lock at a time, and never waits for one.
  *
- * <p>It keeps only the slot, hash, use mark and expiry of a key. So records may move or go in the meantime.
+ * <p>It keeps only the slot, hash, LRU field and expiry of a key. So records may move or go in the meantime.
  */
 final class Sample {
     private static final int WANTED_KEYS = 512;
@@ -24,12 +24,12 @@ final class Sample {
     private static final int CAPACITY = 1 << NUMBER_BITS;
     private static final int TIE_BITS = 8;
     private static final long MAX_RANK = Long.MAX_VALUE >> NUMBER_BITS + TIE_BITS;
-    /** An older arc may lack slots that have got keys, or that this node has taken over. */
-    private static final long ARC_VALID_MS = 1000;
+    /** An older batch may lack slots that have got keys, or that this node has taken over. */
+    private static final long BATCH_VALID_MS = 1000;
 
     private final Databases databases;
     private final RandomGenerator random;
-    private final Hand hand;
+    private final SamplingCursor cursor;
     private final Slot[] slots = new Slot[CAPACITY];
     private final RecordHeaders headers = new RecordHeaders(CAPACITY);
     private boolean onlyVolatile;
@@ -38,29 +38,29 @@ final class Sample {
     Sample(Databases databases, RandomGenerator random) {
         this.databases = databases;
         this.random = random;
-        this.hand = new Hand(databases, random);
+        this.cursor = new SamplingCursor(databases, random);
     }
 
     /** Replaces the keys with the next ones of the wanted slots. It may find none if they are rare or in use. */
     void renew(boolean volatileKeys, IntPredicate isWanted, long nowMs) {
-        if (volatileKeys != onlyVolatile || Math.abs(nowMs - advancedAtMs) > ARC_VALID_MS) {
-            hand.skipArc();
+        if (volatileKeys != onlyVolatile || Math.abs(nowMs - advancedAtMs) > BATCH_VALID_MS) {
+            cursor.skipBatch();
         }
         onlyVolatile = volatileKeys;
         boolean wasEmpty = size() == 0;
         headers.clear();
         if (!fill(isWanted)) {
-            // Other slots will be wanted in a moment. So an arc has all of them, unless the wanted ones are rare.
-            hand.advance(onlyVolatile, wasEmpty ? isWanted : any -> true);
+            // Other slots will be wanted in a moment. So a batch has all of them, unless the wanted ones are rare.
+            cursor.advance(onlyVolatile, wasEmpty ? isWanted : any -> true);
             advancedAtMs = nowMs;
             fill(isWanted);
         }
     }
 
-    /** Returns false if the arc has ended too early. */
+    /** Returns false if the batch has ended too early. */
     private boolean fill(IntPredicate isWanted) {
         for (int visits = 0; size() < WANTED_KEYS && visits < WANTED_KEYS; ) {
-            Hand.Part part = hand.next();
+            SamplingCursor.Part part = cursor.next();
             if (part == null) {
                 return false;
             } else if (isWanted.test(part.slot().index())) {
@@ -71,7 +71,7 @@ final class Sample {
         return true;
     }
 
-    private void visit(Hand.Part part) {
+    private void visit(SamplingCursor.Part part) {
         Slot slot = part.slot();
         if (!slot.tryLock()) {
             return;
@@ -97,7 +97,7 @@ final class Sample {
 
     /** The number of keys that the sample stands for. */
     long population() {
-        return hand.keys();
+        return cursor.keys();
     }
 
     Slot slot(int key) {
@@ -108,8 +108,8 @@ final class Sample {
         return headers.hash(key);
     }
 
-    int mark(int key) {
-        return headers.useMark(key);
+    int lruField(int key) {
+        return headers.lruField(key);
     }
 
     /** The number of keys that have expired. */
@@ -123,7 +123,7 @@ final class Sample {
 
     /** All keys in the order of a policy. */
     int[] sorted(EvictionRules rules, long nowMs) {
-        return sorted(key -> rules.policy().rank(headers.useMark(key), headers.expireAtMs(key), nowMs, rules));
+        return sorted(key -> rules.policy().rank(headers.lruField(key), headers.expireAtMs(key), nowMs, rules));
     }
 
     /** All keys in the order in which they expire. */
@@ -147,17 +147,17 @@ final class Sample {
         return keys;
     }
 
-    /** Gives a key a new use mark. Returns false as {@link #ifUnchanged} does. */
-    boolean setMark(int key, int mark) {
+    /** Gives a key a new LRU field. Returns false as {@link #ifUnchanged} does. */
+    boolean setLruField(int key, int field) {
         return ifUnchanged(key, (slot, entry) -> {
-            entry.useMark(mark);
-            headers.useMark(key, mark);
+            entry.lruField(field);
+            headers.lruField(key, field);
         });
     }
 
     /**
      * Runs an action on a key under the lock of its slot. Returns false instead if the slot is in use, or if the key is
-     * gone or has another mark or expiry by now.
+     * gone or has another field or expiry by now.
      */
     boolean ifUnchanged(int key, BiConsumer<Slot, Entry> action) {
         Slot slot = slots[key];
@@ -175,11 +175,11 @@ final class Sample {
         }
     }
 
-    /** Another key with the same hash, mark and expiry is just as good. */
+    /** Another key with the same hash, field and expiry is just as good. */
     private @Nullable Entry find(int key) {
         Entry[] found = {null};
         slots[key].forEachWithHash(headers.hash(key), entry -> {
-            if (entry.useMark() == headers.useMark(key) && entry.expireAtMs() == headers.expireAtMs(key)) {
+            if (entry.lruField() == headers.lruField(key) && entry.expireAtMs() == headers.expireAtMs(key)) {
                 found[0] = entry;
             }
         });

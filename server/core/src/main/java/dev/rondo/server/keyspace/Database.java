@@ -39,7 +39,7 @@ public record Database(Keyspace keyspace, int number) {
     }
 
     private KeyCounts.OfDatabase counts() {
-        return keyspace.tally().of(prefix());
+        return keyspace.keyCounts().of(prefix());
     }
 
     /** Like {@link Slot#size}. */
@@ -73,7 +73,7 @@ public record Database(Keyspace keyspace, int number) {
 
     /** Like {@link #primaryKeys}, without what unfinished transactions and scripts have changed so far. */
     public long publishedKeys() {
-        return keyspace.tally().sumOfServed(counts().publishedKeys);
+        return keyspace.keyCounts().sumOfServed(counts().publishedKeys);
     }
 
     /** The number of the {@link #primaryKeys} that have an expiry. */
@@ -83,7 +83,7 @@ public record Database(Keyspace keyspace, int number) {
 
     /** The first slot from {@code from} on that has such keys; {@link KeySlot#SLOTS} if there is none. */
     public int nextExpiring(int from) {
-        return keyspace.tally().nextExpiring(counts(), from);
+        return keyspace.keyCounts().nextExpiring(counts(), from);
     }
 
     /** A random slot among those of {@link #primaryKeys}, weighted by its number of keys; null if there are no keys. */
@@ -96,7 +96,7 @@ public record Database(Keyspace keyspace, int number) {
         long skip = random.nextLong(keys);
         int last = -1;
         for (int index = 0; index < KeySlot.SLOTS && skip >= 0; index++) {
-            int size = keyspace.tally().isServed(index) ? counts.keys(index) : 0;
+            int size = keyspace.keyCounts().isServed(index) ? counts.keys(index) : 0;
             last = size > 0 ? index : last;
             skip -= size;
         }

@@ -23,7 +23,7 @@ public final class Databases {
     private final DataTypes types;
     private final boolean isSharded;
     private final TrackingTable tracking;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
@@ -56,7 +56,7 @@ public final class Databases {
 
     private Databases(NodeRuntime runtime, int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded) {
         this.tracking = new TrackingTable(runtime);
-        this.memory = new MemoryUse(runtime);
+        this.memory = new NodeMemory(runtime);
         this.isSharded = isSharded;
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
@@ -191,7 +191,7 @@ public final class Databases {
     }
 
     /** The memory accounting of the node. */
-    public MemoryUse memory() {
+    public NodeMemory memory() {
         return memory;
     }
 

@@ -260,14 +260,14 @@ public final class Entry {
         RecordLayout.setViewEpoch(slab(), at(), epoch);
     }
 
-    /** When or how often the key was used; see {@link LruLfuClock} and {@link S3FifoMark}. */
-    public int useMark() {
-        return RecordLayout.useMark(slab(), at());
+    /** When or how often the key was used; see {@link LruLfuClock} and {@link S3FifoField}. */
+    public int lruField() {
+        return RecordLayout.lruField(slab(), at());
     }
 
-    public void useMark(int mark) {
-        if (mark != useMark()) { // a write would take the cache line from other threads
-            RecordLayout.setUseMark(slab, at(), mark);
+    public void lruField(int field) {
+        if (field != lruField()) { // a write would take the cache line from other threads
+            RecordLayout.setLruField(slab, at(), field);
         }
     }
 }

@@ -5,12 +5,12 @@ import java.util.Locale;
 /** Which keys are evicted when memory is short: the directive maxmemory-policy. Redis has all but S3-FIFO. */
 public enum EvictionPolicy {
     VOLATILE_LRU(true, Order.IDLE),
-    VOLATILE_LFU(true, Order.SELDOM_USED),
+    VOLATILE_LFU(true, Order.LEAST_FREQUENT),
     VOLATILE_RANDOM(true, Order.RANDOM),
     VOLATILE_TTL(true, Order.SOON_EXPIRED),
     VOLATILE_LRM(true, Order.UNMODIFIED),
     ALLKEYS_LRU(false, Order.IDLE),
-    ALLKEYS_LFU(false, Order.SELDOM_USED),
+    ALLKEYS_LFU(false, Order.LEAST_FREQUENT),
     ALLKEYS_RANDOM(false, Order.RANDOM),
     ALLKEYS_LRM(false, Order.UNMODIFIED),
     ALLKEYS_S3FIFO(false, Order.QUEUED),
@@ -20,7 +20,7 @@ public enum EvictionPolicy {
     enum Order {
         IDLE,
         UNMODIFIED,
-        SELDOM_USED,
+        LEAST_FREQUENT,
         SOON_EXPIRED,
         RANDOM,
         QUEUED,
@@ -56,7 +56,7 @@ public enum EvictionPolicy {
 
     /** Whether entries record how often they are used, instead of when they were last used. */
     public boolean countsUses() {
-        return order == Order.SELDOM_USED || order == Order.QUEUED;
+        return order == Order.LEAST_FREQUENT || order == Order.QUEUED;
     }
 
     /** Whether entries record when they were last changed, and reads leave no trace. */
@@ -65,12 +65,12 @@ public enum EvictionPolicy {
     }
 
     /** Keys with lower ranks are evicted first; with S3-FIFO, they leave their queue first. Not negative. */
-    public long rank(int useMark, long expireAtMs, long nowMs, EvictionRules rules) {
+    public long rank(int lruField, long expireAtMs, long nowMs, EvictionRules rules) {
         return switch (order) {
-            case IDLE, UNMODIFIED -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(useMark, nowMs);
-            case SELDOM_USED -> LruLfuClock.frequency(useMark, nowMs, rules.lfuDecayMinutes());
+            case IDLE, UNMODIFIED -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(lruField, nowMs);
+            case LEAST_FREQUENT -> LruLfuClock.frequency(lruField, nowMs, rules.lfuDecayMinutes());
             case SOON_EXPIRED -> expireAtMs;
-            case QUEUED -> S3FifoMark.position(useMark, nowMs);
+            case QUEUED -> S3FifoField.position(lruField, nowMs);
             case RANDOM, NONE -> 0;
         };
     }

@@ -14,14 +14,14 @@ public record EvictionRules(
     /** Redis's defaults: no limit, no eviction. */
     public static final EvictionRules NONE = new EvictionRules(0, EvictionPolicy.NOEVICTION, 5, 10, 10, 1);
 
-    /** The counter in a use mark, for OBJECT FREQ. The policy must count uses. */
-    public int frequency(int useMark, long nowMs) {
-        return isS3Fifo() ? S3FifoMark.uses(useMark) : LruLfuClock.frequency(useMark, nowMs, lfuDecayMinutes);
+    /** The counter in an LRU field, for OBJECT FREQ. The policy must count uses. */
+    public int frequency(int lruField, long nowMs) {
+        return isS3Fifo() ? S3FifoField.uses(lruField) : LruLfuClock.frequency(lruField, nowMs, lfuDecayMinutes);
     }
 
-    /** The use mark of a new key with this {@link #frequency}, for RESTORE. */
-    public int markOfFrequency(int frequency, long nowMs) {
-        return isS3Fifo() ? S3FifoMark.inSmall(frequency, nowMs) : LruLfuClock.ofFrequency(frequency, nowMs);
+    /** The LRU field of a new key with this {@link #frequency}, for RESTORE. */
+    public int fieldOfFrequency(int frequency, long nowMs) {
+        return isS3Fifo() ? S3FifoField.inSmall(frequency, nowMs) : LruLfuClock.ofFrequency(frequency, nowMs);
     }
 
     boolean isS3Fifo() {

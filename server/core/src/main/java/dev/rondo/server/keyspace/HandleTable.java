@@ -100,18 +100,18 @@ final class HandleTable {
     /** Reads the place at which a search begins. The result has no meaning. Requires no lock. */
     int loadPlace(int hash) {
         int depth = depthOf(hash);
-        return (int) Segments.handleAt(glanceSegment(numberOf(hash, depth)), hash >>> depth);
+        return (int) Segments.handleAt(peekSegment(numberOf(hash, depth)), hash >>> depth);
     }
 
     /** The handle that {@link #find} probably reads, or {@link Slabs#NONE}. Requires no lock, so it may be stale. */
-    long glance(int hash) {
+    long peek(int hash) {
         int depth = depthOf(hash);
-        long[] segment = glanceSegment(numberOf(hash, depth));
+        long[] segment = peekSegment(numberOf(hash, depth));
         int place = Segments.seek(segment, hash >>> depth, hash >>> depth);
         return place == Segments.NOWHERE ? Slabs.NONE : Segments.handleAt(segment, place);
     }
 
-    private long[] glanceSegment(int number) {
+    private long[] peekSegment(int number) {
         if (number == 0) {
             return first;
         }

@@ -20,7 +20,7 @@ final class KeyQueues {
     /** The clients that wait for one key, and how many of them are also notified of its deletion. */
     private static final class Queue {
         final Set<KeyWaiter> waiters = new LinkedHashSet<>();
-        int heedingDeletion;
+        int waitersForDeletion;
     }
 
     private final Clocks clocks;
@@ -39,7 +39,7 @@ final class KeyQueues {
     void join(byte[] key, KeyWaiter waiter) {
         Queue queue = queues.computeIfAbsent(new Key(key), k -> new Queue());
         if (queue.waiters.add(waiter) && waiter.waitsForDeletion()) {
-            queue.heedingDeletion++;
+            queue.waitersForDeletion++;
         }
     }
 
@@ -49,7 +49,7 @@ final class KeyQueues {
         if (queue == null || !queue.waiters.remove(waiter)) {
             return;
         }
-        queue.heedingDeletion -= waiter.waitsForDeletion() ? 1 : 0;
+        queue.waitersForDeletion -= waiter.waitsForDeletion() ? 1 : 0;
         if (queue.waiters.isEmpty()) {
             queues.remove(wanted);
             touched.remove(wanted);
@@ -60,7 +60,7 @@ final class KeyQueues {
     void touched(byte[] key, boolean exists) {
         Key wanted = new Key(key);
         Queue queue = queues.get(wanted);
-        if (queue != null && (exists || queue.heedingDeletion > 0)) {
+        if (queue != null && (exists || queue.waitersForDeletion > 0)) {
             touched.putIfAbsent(wanted, clocks.nanoTime());
         }
     }
@@ -73,7 +73,7 @@ final class KeyQueues {
     /** Must be called after all keys were deleted. */
     void cleared() {
         queues.forEach((key, queue) -> {
-            if (queue.heedingDeletion > 0) {
+            if (queue.waitersForDeletion > 0) {
                 touched.putIfAbsent(key, clocks.nanoTime());
             }
         });
@@ -110,7 +110,7 @@ final class KeyQueues {
 
     boolean hasDeletionWaiter(byte[] key) {
         Queue queue = queues.get(new Key(key));
-        return queue != null && queue.heedingDeletion > 0;
+        return queue != null && queue.waitersForDeletion > 0;
     }
 
     /** Notifies a waiting client that the queues of touched keys must be served, unless this was done already. */

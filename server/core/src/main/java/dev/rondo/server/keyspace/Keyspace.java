@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe: each slot is guarded by its own lock.
  */
 public final class Keyspace {
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final Slot[] byIndex = new Slot[KeySlot.SLOTS];
     private final List<Slot> slots;
     private final SlotIndexes contents = new SlotIndexes();
@@ -24,14 +24,14 @@ public final class Keyspace {
     private final DataTypes types;
 
     public Keyspace(NodeRuntime runtime, int database, DataTypes types) {
-        this(database, types, new TrackingTable(runtime), new MemoryUse(runtime));
+        this(database, types, new TrackingTable(runtime), new NodeMemory(runtime));
     }
 
-    Keyspace(int database, DataTypes types, TrackingTable tracking, MemoryUse memory) {
+    Keyspace(int database, DataTypes types, TrackingTable tracking, NodeMemory memory) {
         this(database, types, IntStream.range(0, KeySlot.SLOTS).toArray(), tracking, memory);
     }
 
-    private Keyspace(int database, DataTypes types, int[] indexes, TrackingTable tracking, MemoryUse memory) {
+    private Keyspace(int database, DataTypes types, int[] indexes, TrackingTable tracking, NodeMemory memory) {
         this.memory = memory;
         this.database = database;
         this.types = types;
@@ -43,7 +43,7 @@ public final class Keyspace {
 
     /** Returns a keyspace that has only these slots. */
     public static Keyspace ofSlots(NodeRuntime runtime, DataTypes types, int... indexes) {
-        return new Keyspace(0, types, indexes, new TrackingTable(runtime), new MemoryUse(runtime));
+        return new Keyspace(0, types, indexes, new TrackingTable(runtime), new NodeMemory(runtime));
     }
 
     /** The database that owns the slots; 0 if all databases share them. */
@@ -93,7 +93,7 @@ public final class Keyspace {
 
     /** The databases that may have keys in these slots, in ascending order. */
     public List<Database> databases() {
-        return contents.tally.used().stream()
+        return contents.keyCounts.used().stream()
                 .map(each -> new Database(this, database + each.prefix()))
                 .toList();
     }
@@ -230,22 +230,22 @@ public final class Keyspace {
     }
 
     /** The roles and sizes of all slots, for sums. */
-    public KeyCounts tally() {
-        return contents.tally;
+    public KeyCounts keyCounts() {
+        return contents.keyCounts;
     }
 
     /** The number of keys in the slots that this node serves as primary, or is just handing over. */
     public long primaryKeys() {
-        return contents.tally.servedKeys();
+        return contents.keyCounts.servedKeys();
     }
 
     /** The number of keys in all slots, including replicas of slots that other nodes serve. */
     public long keysAndCopies() {
-        return contents.tally.allKeys();
+        return contents.keyCounts.allKeys();
     }
 
     /** The account of the node. */
-    public MemoryUse memory() {
+    public NodeMemory memory() {
         return memory;
     }
 

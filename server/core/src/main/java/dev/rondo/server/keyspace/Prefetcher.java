@@ -87,7 +87,7 @@ public final class Prefetcher {
     private void loadRecords(Slabs slabs) {
         int found = 0;
         for (int i = 0; i < size; i++) {
-            handles[found] = homes[i].glance(hashes[i]);
+            handles[found] = homes[i].peek(hashes[i]);
             found += handles[found] == Slabs.NONE ? 0 : 1;
         }
         for (int i = 0; i < found; i++) {

@@ -14,7 +14,7 @@ public final class Reclaimer {
     /** For tests: records move all the time, also without a need. */
     private static final boolean MOVES_RECORDS = Boolean.getBoolean("rondo.move-records");
 
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final Compactor compactor;
     private final LongSupplier nanoTime;
     private long releasedAtNs;
@@ -22,7 +22,7 @@ public final class Reclaimer {
     private boolean isPurging;
     private int attempts; // that the present pass of compaction has left
 
-    public Reclaimer(MemoryUse memory, LongSupplier nanoTime) {
+    public Reclaimer(NodeMemory memory, LongSupplier nanoTime) {
         this.memory = memory;
         this.compactor = memory.slabs().compactor();
         this.nanoTime = nanoTime;

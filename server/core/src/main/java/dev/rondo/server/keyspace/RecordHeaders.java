@@ -4,7 +4,7 @@ import dev.rondo.server.slab.Slabs;
 import java.util.function.LongConsumer;
 
 /**
- * Copies of the hash, use mark and expiry of some keys, numbered from 0. Not thread-safe.
+ * Copies of the hash, LRU field and expiry of some keys, numbered from 0. Not thread-safe.
  *
  * <p>Each header is a cache miss. So this class first collects the handles, and then reads the headers in a short loop
  * without branches that depend on them. The processor then waits for many of them at once.
@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 public final class RecordHeaders {
     private final long[] handles;
     private final int[] hashes;
-    private final int[] useMarks;
+    private final int[] lruFields;
     private final long[] expiriesMs;
     private final LongConsumer addHandle = this::addHandle;
     private int size;
@@ -20,7 +20,7 @@ public final class RecordHeaders {
     public RecordHeaders(int capacity) {
         handles = new long[capacity];
         hashes = new int[capacity];
-        useMarks = new int[capacity];
+        lruFields = new int[capacity];
         expiriesMs = new long[capacity];
     }
 
@@ -34,7 +34,7 @@ public final class RecordHeaders {
             byte[] slab = slabs.array(handles[key]);
             int at = Slabs.offset(handles[key]);
             hashes[key] = RecordLayout.hash(slab, at);
-            useMarks[key] = RecordLayout.useMark(slab, at);
+            lruFields[key] = RecordLayout.lruField(slab, at);
             expiriesMs[key] = RecordLayout.expireAtMs(slab, at);
         }
         if (onlyExpiring) {
@@ -53,7 +53,7 @@ public final class RecordHeaders {
         for (int key = first; key < size; key++) {
             if (expiriesMs[key] != Entry.NO_EXPIRY) {
                 hashes[kept] = hashes[key];
-                useMarks[kept] = useMarks[key];
+                lruFields[kept] = lruFields[key];
                 expiriesMs[kept++] = expiriesMs[key];
             }
         }
@@ -72,13 +72,13 @@ public final class RecordHeaders {
         return hashes[key];
     }
 
-    public int useMark(int key) {
-        return useMarks[key];
+    public int lruField(int key) {
+        return lruFields[key];
     }
 
     /** Changes only the copy. */
-    public void useMark(int key, int mark) {
-        useMarks[key] = mark;
+    public void lruField(int key, int field) {
+        lruFields[key] = field;
     }
 
     public long expireAtMs(int key) {

@@ -13,7 +13,7 @@ import java.nio.ByteOrder;
  *  8  version; in a record that has moved, its new handle
  *  8  expiry
  *  4  hash of the key
- *  4  use mark
+ *  4  LRU field
  *  4  view epoch
  *  4  shape: the length of the key (10 bits) and of the value (15), the form of the value (5), removed, moved
  *     the key, unless it is long
@@ -33,7 +33,7 @@ final class RecordLayout {
 
     private static final int EXPIRY = 8;
     private static final int HASH = 16;
-    private static final int USE_MARK = 20;
+    private static final int LRU_FIELD = 20;
     private static final int VIEW_EPOCH = 24;
     private static final int SHAPE = 28;
 
@@ -63,7 +63,7 @@ final class RecordLayout {
         setVersion(slab, at, 0);
         setExpireAtMs(slab, at, Entry.NO_EXPIRY);
         INTS.set(slab, at + HASH, hash);
-        setUseMark(slab, at, 0);
+        setLruField(slab, at, 0);
         setShape(slab, at, key.length, 0, 0);
         System.arraycopy(key, 0, slab, at + HEADER_BYTES, key.length);
     }
@@ -88,12 +88,12 @@ final class RecordLayout {
         return (int) INTS.get(slab, at + HASH);
     }
 
-    static int useMark(byte[] slab, int at) {
-        return (int) INTS.get(slab, at + USE_MARK);
+    static int lruField(byte[] slab, int at) {
+        return (int) INTS.get(slab, at + LRU_FIELD);
     }
 
-    static void setUseMark(byte[] slab, int at, int mark) {
-        INTS.set(slab, at + USE_MARK, mark);
+    static void setLruField(byte[] slab, int at, int field) {
+        INTS.set(slab, at + LRU_FIELD, field);
     }
 
     static int viewEpoch(byte[] slab, int at) {

@@ -16,7 +16,7 @@ public final class SelectiveRemoval {
     public static void flush(Slot slot, int database, long version, boolean told) {
         assert slot.isLockedByMe();
         slot.listeners().endTracking(told);
-        if (slot.tally().of(database).keys(slot.index()) == slot.size()) {
+        if (slot.keyCounts().of(database).keys(slot.index()) == slot.size()) {
             slot.removeAll();
         } else {
             slot.listeners().clearing(key -> StoredKey.databaseOf(key) == database);
@@ -30,7 +30,7 @@ public final class SelectiveRemoval {
     }
 
     private static Entry[] entriesOf(Slot slot, int database) {
-        if (slot.tally().of(database).keys(slot.index()) == 0) {
+        if (slot.keyCounts().of(database).keys(slot.index()) == 0) {
             return new Entry[0];
         }
         return select(slot, entry -> entry.prefix() == database);
@@ -68,7 +68,7 @@ public final class SelectiveRemoval {
         for (Entry entry : older) {
             remove(slot, entry);
         }
-        slot.listeners().doubt(); // the flush also concerns keys that are not here
+        slot.listeners().anyKeyMayHaveChanged(); // the flush also concerns keys that are not here
     }
 
     /** Removes the entries with the chosen keys as if they had never been here, and returns these keys. */

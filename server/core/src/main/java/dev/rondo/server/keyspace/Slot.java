@@ -58,14 +58,14 @@ public final class Slot extends ReservableLock {
     private final SlotDeletions deletions;
     private AttachedViews views = AttachedViews.NONE;
     private int viewEpoch;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final SlotIndexes contents;
     private long bytes; // of the entries
     private long changedBytes; // added and removed since the slot was locked
     private long expiringBytes; // of the entries with an expiry
     private Map<String, byte[]> metadata = Map.of(); // the map never changes
 
-    public Slot(int database, int index, TrackingTable tracking, MemoryUse memory, SlotIndexes contents) {
+    public Slot(int database, int index, TrackingTable tracking, NodeMemory memory, SlotIndexes contents) {
         this.contents = contents;
         this.database = database;
         this.index = index;
@@ -199,7 +199,7 @@ public final class Slot extends ReservableLock {
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
-        contents.tally.noteRole(this);
+        contents.keyCounts.noteRole(this);
         listeners.announceRole();
         releaseParked();
     }
@@ -286,21 +286,21 @@ public final class Slot extends ReservableLock {
      * the only key and writes it again does not hide the slot. Requires no lock.
      */
     public boolean mayHaveKeys() {
-        return entries.size() > 0 || contents.tally.hasPublishedKeys(index);
+        return entries.size() > 0 || contents.keyCounts.hasPublishedKeys(index);
     }
 
     /** The counts of all slots of the keyspace. Requires no lock. */
-    public KeyCounts tally() {
-        return contents.tally;
+    public KeyCounts keyCounts() {
+        return contents.keyCounts;
     }
 
     private void countKeys(KeyCounts.OfDatabase counts, int more) {
-        contents.tally.addKeys(counts, index, more);
+        contents.keyCounts.addKeys(counts, index, more);
         unpublishedSizes |= 1L << counts.prefix();
     }
 
     private void recount() {
-        contents.tally.recount(this);
+        contents.keyCounts.recount(this);
         unpublishedSizes = -1L;
     }
 
@@ -312,7 +312,7 @@ public final class Slot extends ReservableLock {
     public void publishSize() {
         assert isLockedByMe();
         if (unpublishedSizes != 0) {
-            contents.tally.publishKeys(index, unpublishedSizes);
+            contents.keyCounts.publishKeys(index, unpublishedSizes);
             unpublishedSizes = 0;
         }
     }
@@ -360,9 +360,9 @@ public final class Slot extends ReservableLock {
         return (isLocked() ? 1 : 0) + entries.size() + (int) position.sequence() + (listeners.hasTracked() ? 1 : 0);
     }
 
-    /** See {@link HandleTable#glance}. Finds nothing while another thread uses the slot. */
-    long glance(int hash) {
-        return isLocked() ? Slabs.NONE : entries.table().glance(hash);
+    /** See {@link HandleTable#peek}. Finds nothing while another thread uses the slot. */
+    long peek(int hash) {
+        return isLocked() ? Slabs.NONE : entries.table().peek(hash);
     }
 
     /**
@@ -377,7 +377,7 @@ public final class Slot extends ReservableLock {
     public Entry add(byte[] key, int hash, Object value) {
         assert isLockedByMe();
         announceMove(value);
-        KeyCounts.OfDatabase counts = contents.tally.changing(StoredKey.databaseOf(key)); // it may need memory
+        KeyCounts.OfDatabase counts = contents.keyCounts.changing(StoredKey.databaseOf(key)); // it may need memory
         Entry entry = entries.add(key, hash, StringValue.stored(value, memory.chunks()));
         entry.viewEpoch(viewEpoch);
         countKeys(counts, 1);
@@ -533,18 +533,18 @@ public final class Slot extends ReservableLock {
     private void resized(long byBytes) {
         if (byBytes != 0) {
             bytes += byBytes;
-            contents.tally.noteBytes(this);
+            contents.keyCounts.noteBytes(this);
             memory.resized(isServed(), byBytes);
         }
     }
 
     private void countExpiring(Entry entry, int more) {
         expiry.count(more);
-        contents.tally.addExpiring(contents.tally.changing(entry.prefix()), index, more);
+        contents.keyCounts.addExpiring(contents.keyCounts.changing(entry.prefix()), index, more);
     }
 
     /** The account of the node. */
-    public MemoryUse memory() {
+    public NodeMemory memory() {
         return memory;
     }
 
@@ -616,7 +616,7 @@ public final class Slot extends ReservableLock {
     void takeOut(Entry removed) {
         assert isLockedByMe();
         entries.remove(removed);
-        countKeys(contents.tally.changing(removed.prefix()), -1);
+        countKeys(contents.keyCounts.changing(removed.prefix()), -1);
         keepInViews(removed);
         resized(removed, -Footprint.accounted(removed));
         views.dropped(removed, removed.unpacked());

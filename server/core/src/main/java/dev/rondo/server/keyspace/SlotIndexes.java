@@ -12,7 +12,7 @@ public final class SlotIndexes {
     final SlotSet deletions = new SlotSet();
     final SlotSet tracked = new SlotSet();
     final SlotSet occupied = new SlotSet();
-    final KeyCounts tally = new KeyCounts();
+    final KeyCounts keyCounts = new KeyCounts();
     /** See {@link Keyspace#beforeSlotLeaves}. */
     volatile IntConsumer beforeLeaving = index -> {};
 
@@ -33,10 +33,10 @@ public final class SlotIndexes {
 
     /** Whether this node serves a slot of {@link #expiries} in which something may have expired. Takes no lock. */
     boolean isExpiryDue(int slot, long nowMs) {
-        return earliestExpiryMs[slot] < nowMs && tally.isServed(slot);
+        return earliestExpiryMs[slot] < nowMs && keyCounts.isServed(slot);
     }
 
-    /** Whether the sets and the tally contain everything that the locked slot has. */
+    /** Whether the sets and the keyCounts contain everything that the locked slot has. */
     boolean cover(Slot slot) {
         int index = slot.index();
         return (slot.size() == 0 || keys.contains(index))
@@ -45,6 +45,6 @@ public final class SlotIndexes {
                                 && earliestExpiryMs[index] <= slot.expiry().earliestMs())
                 && (!slot.deletions().hasTombstones() || deletions.contains(index))
                 && (!slot.listeners().hasTracked() || tracked.contains(index))
-                && tally.knows(slot);
+                && keyCounts.knows(slot);
     }
 }

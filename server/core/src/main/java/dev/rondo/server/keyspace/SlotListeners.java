@@ -95,7 +95,7 @@ public final class SlotListeners {
     }
 
     /** Tells the observers that any key may have changed, for example because a fault interrupted a change. */
-    public void doubt() {
+    public void anyKeyMayHaveChanged() {
         List<SlotObserver> present = observers;
         if (present == null) {
             return;
@@ -107,7 +107,7 @@ public final class SlotListeners {
 
     /** Must be called before the chosen keys are flushed. The caller takes care of the clients that cache keys. */
     void clearing(Predicate<byte[]> chosen) {
-        doubt();
+        anyKeyMayHaveChanged();
         tellWatchers(key -> chosen.test(key) && slot.find(key) != null);
         if (queues != null) {
             queues.cleared();

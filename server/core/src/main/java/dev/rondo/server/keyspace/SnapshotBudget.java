@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the old values that all snapshots of a node keep until they have written them. A full cache can replace its
- * keys faster than a disk or a backup takes them. The limits are parts of the {@linkplain MemoryUse#clientLimitBytes
+ * keys faster than a disk or a backup takes them. The limits are parts of the {@linkplain NodeMemory#clientLimitBytes
  * free heap}:
  *
  * <ul>
@@ -29,14 +29,14 @@ public final class SnapshotBudget {
     /** The longest wait for a snapshot without progress. It covers an fsync. */
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final LongSupplier nanoTime;
     private final List<Account> accounts = new CopyOnWriteArrayList<>();
     private volatile @Nullable Account awaited; // written under the monitor of this, like the next two
     private volatile long keptBytes;
     private volatile long givenUp;
 
-    SnapshotBudget(MemoryUse memory, LongSupplier nanoTime) {
+    SnapshotBudget(NodeMemory memory, LongSupplier nanoTime) {
         this.memory = memory;
         this.nanoTime = nanoTime;
     }

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. It takes no other lock, so callers may hold the lock of a slot.
  *
  * <ul>
- *   <li>A new replica must fit below the {@linkplain MemoryUse#watermarkBytes watermark}. The rest is for writes.
- *   <li>A replica that catches up may use that rest, up to the {@linkplain MemoryUse#toleratedBytes tolerance} of the
+ *   <li>A new replica must fit below the {@linkplain NodeMemory#watermarkBytes watermark}. The rest is for writes.
+ *   <li>A replica that catches up may use that rest, up to the {@linkplain NodeMemory#toleratedBytes tolerance} of the
  *       limit. Writes could have taken the node as far, and a short interruption must not cost replicas.
  *   <li>A node that has returned empty may do so for the replicas that it had.
  *   <li>A cache may do so for each replica, because its writes make room for themselves.
@@ -36,12 +36,12 @@ public final class SyncBudget {
         }
     }
 
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private long reservedBytes; // guarded by this, like the fields below
     private long refusals;
     private boolean wantsRoom;
 
-    SyncBudget(MemoryUse memory) {
+    SyncBudget(NodeMemory memory) {
         this.memory = memory;
     }
 

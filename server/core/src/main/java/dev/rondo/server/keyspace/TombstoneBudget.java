@@ -75,7 +75,7 @@ public final class TombstoneBudget {
      * Whether the oldest tombstones of the node should be dropped soon. This leaves room for slots that have only new
      * ones.
      */
-    public boolean isCrowded() {
+    public boolean needsTrimming() {
         return bytes.exact() > maxBytes / 2;
     }
 

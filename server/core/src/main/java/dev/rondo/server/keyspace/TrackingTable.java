@@ -27,7 +27,7 @@ public final class TrackingTable {
     private volatile long maxKeys;
     private volatile @Nullable ChangeListener listener;
     private volatile int prefixes;
-    private volatile Executor messenger = Runnable::run;
+    private volatile Executor notifier = Runnable::run;
 
     public TrackingTable(NodeRuntime runtime) {
         this(runtime, Runtime.getRuntime().maxMemory() / HEAP_DIVISOR);
@@ -47,8 +47,8 @@ public final class TrackingTable {
     }
 
     /** Sets the executor that sends messages about many keys. */
-    public void messenger(Executor executor) {
-        messenger = executor;
+    public void notifier(Executor executor) {
+        notifier = executor;
     }
 
     /** Adds a client that tracks keys. */
@@ -106,10 +106,10 @@ public final class TrackingTable {
         items.addAndGet(newItems);
     }
 
-    /** Stops tracking the keys of a slot. The {@link #messenger} notifies the readers, because there may be many. */
+    /** Stops tracking the keys of a slot. The {@link #notifier} notifies the readers, because there may be many. */
     void detach(TrackedKeys gone) {
         gone.detached();
-        messenger.execute(gone::tellAll);
+        notifier.execute(gone::tellAll);
     }
 
     /** False if eviction lags far behind. It runs between requests, and a single script can read any number of keys. */

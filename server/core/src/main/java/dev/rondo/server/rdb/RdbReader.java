@@ -226,7 +226,7 @@ public final class RdbReader {
     /** Reads a listpack in which the first element and every {@code step}th one after it must all differ. */
     public Listpack readDistinct(int step) throws RdbFormatException {
         Listpack pack = readListpack();
-        if (!skipsDuplicateCheck && Duplicates.occurIn(pack, step)) {
+        if (!skipsDuplicateCheck && ListpackDuplicates.occurIn(pack, step)) {
             throw new RdbFormatException("field or member repeated");
         }
         return pack;

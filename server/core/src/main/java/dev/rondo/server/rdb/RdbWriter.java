@@ -47,7 +47,7 @@ public final class RdbWriter {
     private byte[] buffer;
     private int size;
     private final @Nullable Lzf lzf; // null if nothing is compressed
-    private final CompressionOdds odds = new CompressionOdds();
+    private final CompressionHeuristic odds = new CompressionHeuristic();
     private byte[] compressed = {};
 
     public RdbWriter() {

@@ -22,7 +22,7 @@ public final class CommandRunner {
 
     private static final class NoSubscribers implements KeyspaceEvents.Channels {
         @Override
-        public boolean isUnheard() {
+        public boolean hasNoSubscribers() {
             return true;
         }
 

@@ -36,11 +36,11 @@ class EvictorTest {
             cache.fill(slot, 1, NO_EXPIRY);
         }
         cache.fill(9000, 96 * 32, NO_EXPIRY);
-        Set<Hand.Part> passed = new HashSet<>();
+        Set<SamplingCursor.Part> passed = new HashSet<>();
         for (int seed : List.of(1, 2)) {
-            Hand hand = new Hand(cache.databases, new SplittableRandom(seed));
-            hand.advance(false, any -> true);
-            for (Hand.Part part = hand.next(); part != null; part = hand.next()) {
+            SamplingCursor cursor = new SamplingCursor(cache.databases, new SplittableRandom(seed));
+            cursor.advance(false, any -> true);
+            for (SamplingCursor.Part part = cursor.next(); part != null; part = cursor.next()) {
                 assertTrue(passed.add(part));
             }
         }

@@ -9,7 +9,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.EvictionRules;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.SplittableRandom;
@@ -19,7 +19,7 @@ final class SimulatedCache {
     private static final byte[] VALUE = new byte[100];
 
     final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
-    final MemoryUse memory = databases.memory();
+    final NodeMemory memory = databases.memory();
     final CommandStats.Shard stats = new CommandStats(0).newShard();
     long nowMs = 1_800_000_000_000L;
 

@@ -106,11 +106,11 @@ class HandleTableTest {
     }
 
     @Test
-    void aGlanceFindsARecordWithTheHash() {
-        assertEquals(Slabs.NONE, records.table().glance(-1));
+    void aPeekFindsARecordWithTheHash() {
+        assertEquals(Slabs.NONE, records.table().peek(-1));
         growTo(1500);
         for (int i = 0; i < 1500; i++) {
-            assertEquals(hash(i), records.view(records.table().glance(hash(i))).hash());
+            assertEquals(hash(i), records.view(records.table().peek(hash(i))).hash());
         }
     }
 }

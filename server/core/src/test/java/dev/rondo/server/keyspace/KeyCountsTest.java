@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class KeyCountsTest {
     private final Keyspace keyspace = Locked.lock(Keyspace.ofSlots(NodeRuntime.system(), DataTypes.STRINGS_ONLY, 1, 2));
-    private final KeyCounts tally = keyspace.tally();
+    private final KeyCounts keyCounts = keyspace.keyCounts();
     private final Slot first = keyspace.slot(1);
     private final Slot second = keyspace.slot(2);
 
@@ -34,13 +34,13 @@ class KeyCountsTest {
         add(first, "b", Entry.NO_EXPIRY);
         add(second, "c", 1000);
         assertKeys(2, 1, 3);
-        assertEquals(1, tally.slots(Holding.INCOMPLETE_REPLICA));
+        assertEquals(1, keyCounts.slots(Holding.INCOMPLETE_REPLICA));
 
         first.become(Slot.Role.REPLICA, true);
         second.become(Slot.Role.PARKED, true);
         assertKeys(1, 1, 3);
-        assertEquals(1, tally.slots(Holding.COMPLETE_REPLICA));
-        assertEquals(1, tally.slots(Holding.SERVED));
+        assertEquals(1, keyCounts.slots(Holding.COMPLETE_REPLICA));
+        assertEquals(1, keyCounts.slots(Holding.SERVED));
         assertSame(second, new Database(keyspace, 0).randomSlot(new Random(1)));
     }
 

@@ -19,7 +19,7 @@ class KeyQueuesTest {
     private static final byte[] OTHER = Ascii.bytes("other");
 
     private final Slot slot = new Slot(
-            0, 0, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes());
+            0, 0, new TrackingTable(NodeRuntime.system()), new NodeMemory(NodeRuntime.system()), new SlotIndexes());
     private final List<String> told = new ArrayList<>();
 
     private final class Waiter implements KeyWaiter {

@@ -26,8 +26,8 @@ class LruLfuClockTest {
             @ForAll @IntRange(max = 0xffff) int startMinute,
             @ForAll @IntRange(max = 1000) int minutes,
             @ForAll @IntRange(min = 1, max = 20) int decayMinutes) {
-        int mark = LruLfuClock.ofFrequency(frequency, startMinute * MINUTE_MS);
-        int later = LruLfuClock.frequency(mark, (startMinute + minutes) * MINUTE_MS, decayMinutes);
+        int field = LruLfuClock.ofFrequency(frequency, startMinute * MINUTE_MS);
+        int later = LruLfuClock.frequency(field, (startMinute + minutes) * MINUTE_MS, decayMinutes);
         assertEquals(Math.max(0, frequency - minutes / decayMinutes), later);
     }
 
@@ -66,11 +66,11 @@ class LruLfuClockTest {
         SplittableRandom random = new SplittableRandom(7);
         int sum = 0;
         for (int run = 0; run < 20; run++) {
-            int mark = LruLfuClock.ofNew(0, LFU);
+            int field = LruLfuClock.ofNew(0, LFU);
             for (int i = 0; i < uses; i++) {
-                mark = LruLfuClock.used(mark, 0, LFU, random);
+                field = LruLfuClock.used(field, 0, LFU, random);
             }
-            sum += LruLfuClock.frequency(mark, 0, 1);
+            sum += LruLfuClock.frequency(field, 0, 1);
         }
         assertTrue(Math.abs(sum / 20 - expected) <= most, uses + " uses are counted as " + sum / 20);
     }

@@ -22,7 +22,7 @@ class ReclaimerTest {
 
     private final Databases databases =
             new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
-    private final MemoryUse memory = databases.memory();
+    private final NodeMemory memory = databases.memory();
     private final Slabs slabs = memory.slabs();
     private long nowNs;
     private final Reclaimer reclaimer = new Reclaimer(memory, () -> nowNs++);

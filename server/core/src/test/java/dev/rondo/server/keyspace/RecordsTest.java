@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Timeout;
 class RecordsTest {
     private static final byte[] KEY = Ascii.bytes("key");
 
-    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
+    private final NodeMemory memory = new NodeMemory(NodeRuntime.system());
     private final Slot slot = newSlot();
 
-    private record State(Key value, long expireAtMs, long version, int useMark) {
+    private record State(Key value, long expireAtMs, long version, int lruField) {
         static State of(Entry entry) {
             return new State(
-                    new Key(StringValue.bytes(entry.value())), entry.expireAtMs(), entry.version(), entry.useMark());
+                    new Key(StringValue.bytes(entry.value())), entry.expireAtMs(), entry.version(), entry.lruField());
         }
     }
 
@@ -121,7 +121,7 @@ class RecordsTest {
             entry = slot.add(key, value);
             slot.setExpiry(entry, state.expireAtMs);
             slot.setVersion(entry, state.version);
-            entry.useMark(state.useMark);
+            entry.lruField(state.lruField);
             model.put(new Key(key), state);
             return;
         }
@@ -136,7 +136,7 @@ class RecordsTest {
             }
             default -> {
                 slot.setValue(entry, value);
-                model.put(new Key(key), new State(new Key(value), old.expireAtMs, old.version, old.useMark));
+                model.put(new Key(key), new State(new Key(value), old.expireAtMs, old.version, old.lruField));
             }
         }
     }
@@ -160,7 +160,7 @@ class RecordsTest {
                 Entry::version,
                 Entry::expireAtMs,
                 Entry::valueEnd,
-                entry -> entry.useMark(1),
+                entry -> entry.lruField(1),
                 entry -> slot.setValue(entry, 3L),
                 entry -> slot.setExpiry(entry, 3),
                 entry -> slot.remove(entry, 0));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class SlotTest {
     private final Slot slot = Locked.lock(new Slot(
-            0, 7, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes()));
+            0, 7, new TrackingTable(NodeRuntime.system()), new NodeMemory(NodeRuntime.system()), new SlotIndexes()));
 
     @Property(tries = 200)
     void countsKeysAndExpiries(@ForAll long seed) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class SnapshotBudgetTest {
     private static final long MB = 1 << 20;
 
-    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
+    private final NodeMemory memory = new NodeMemory(NodeRuntime.system());
     private long nowMs;
     private int drops;
     private final SnapshotBudget budget = new SnapshotBudget(memory, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));

@@ -19,7 +19,7 @@ class TombstonesTest {
 
     private final TombstoneBudget tombstoneBudget = new TombstoneBudget(MAX_BYTES);
     private final Slot slot = new Slot(
-            0, 7, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes());
+            0, 7, new TrackingTable(NodeRuntime.system()), new NodeMemory(NodeRuntime.system()), new SlotIndexes());
 
     @BeforeEach
     void lock() {

@@ -18,7 +18,7 @@ class TrackedKeysTest {
     private static final byte[] KEY = Ascii.bytes("k");
 
     private final TrackingTable table = new TrackingTable(NodeRuntime.system());
-    private final Slot slot = new Slot(0, 0, table, new MemoryUse(NodeRuntime.system()), new SlotIndexes());
+    private final Slot slot = new Slot(0, 0, table, new NodeMemory(NodeRuntime.system()), new SlotIndexes());
     private final List<String> told = new ArrayList<>();
     private final KeyTracker reader = new Reader();
 

@@ -24,7 +24,7 @@ import dev.rondo.server.datatype.ValueDigest;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
@@ -90,7 +90,7 @@ public final class CommandTester {
     }
 
     /** The memory accounting of the primary. */
-    public MemoryUse memory() {
+    public NodeMemory memory() {
         return primary.call.databases().memory();
     }
 
@@ -278,7 +278,7 @@ public final class CommandTester {
         }
 
         @Override
-        public boolean isUnheard() {
+        public boolean hasNoSubscribers() {
             return false;
         }
 

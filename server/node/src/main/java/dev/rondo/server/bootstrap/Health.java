@@ -98,7 +98,7 @@ final class Health {
      * whether other nodes can depend on this one: a node with a failing disk needs traffic while it has slots.
      */
     @Nullable String whyNotReady() {
-        boolean servesNoSlot = databases.get(0).tally().slots(KeyCounts.Holding.SERVED) == 0;
+        boolean servesNoSlot = databases.get(0).keyCounts().slots(KeyCounts.Holding.SERVED) == 0;
         String outage = outage(servesNoSlot);
         if (outage != null) {
             return outage;

@@ -73,7 +73,7 @@ import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.EffectCarrier;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
@@ -191,7 +191,7 @@ final class NodeAssembly {
                 ? Databases.sharded(
                         runtime, Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)), types)
                 : new Databases(runtime, config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
-        databases.tracking().messenger(task -> housekeeping.after(0, task));
+        databases.tracking().notifier(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(runtime, databases.memory());
         if (config.form().hasPeers()) {
             heap.tick(); // the first report and the first syncs need the limit
@@ -342,7 +342,7 @@ final class NodeAssembly {
 
     /** See {@link NodeLifecycle#ownJvm}. */
     void ownJvm() {
-        MemoryUse memory = node().databases().memory();
+        NodeMemory memory = node().databases().memory();
         GcPacing.ofJvm(memory).ifPresent(pacing -> housekeeping.every(PeriodicTasks.TICK_MS, pacing::tick));
         HeapTrimmer.ofJvm(runtime, memory)
                 .ifPresent(

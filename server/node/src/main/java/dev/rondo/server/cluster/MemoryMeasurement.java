@@ -4,7 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,36 +21,36 @@ record MemoryMeasurement(
         SlotTable table,
         long growthBytes,
         long freeBytes,
-        Portion served,
-        Map<NodeId, Portion> replicated,
-        Map<NodeId, Portion> followed,
+        SharedSlots served,
+        Map<NodeId, SharedSlots> replicated,
+        Map<NodeId, SharedSlots> followed,
         long otherBytes,
         long atNs) {
 
     /** Reads the growth first and the free memory last. So a concurrent write may count twice, but is never missed. */
     static MemoryMeasurement of(NodeId self, Keyspace keyspace, SlotTable table, long nowNs) {
-        MemoryUse memory = keyspace.memory();
+        NodeMemory memory = keyspace.memory();
         long growthBytes = memory.growthBytes();
-        Portion served = new Portion();
-        Map<NodeId, Portion> replicated = new HashMap<>();
-        Map<NodeId, Portion> followed = new HashMap<>();
+        SharedSlots served = new SharedSlots();
+        Map<NodeId, SharedSlots> replicated = new HashMap<>();
+        Map<NodeId, SharedSlots> followed = new HashMap<>();
         long otherBytes = memory.otherBytes();
         for (SlotTable.Range range : table.ranges()) {
             List<Member> owners = range.owners();
             int rank = table.ownerIndex(self, range.first());
             if (rank > 0) {
-                followed.computeIfAbsent(owners.get(0).id(), id -> new Portion())
+                followed.computeIfAbsent(owners.get(0).id(), id -> new SharedSlots())
                         .add(keyspace, range);
             } else if (rank == 0) {
                 served.add(keyspace, range);
                 for (Member replica : owners.subList(1, owners.size())) {
                     replicated
-                            .computeIfAbsent(replica.id(), id -> new Portion())
+                            .computeIfAbsent(replica.id(), id -> new SharedSlots())
                             .add(keyspace, range);
                 }
             } else {
                 for (int index = range.first(); index <= range.last(); index++) {
-                    long bytes = keyspace.tally().bytes(index);
+                    long bytes = keyspace.keyCounts().bytes(index);
                     otherBytes += bytes > 0 && table.hasPlace(self, index) ? bytes : 0;
                 }
             }

@@ -3,9 +3,9 @@ package dev.rondo.server.cluster;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.EvictionShares.Holding;
-import dev.rondo.server.keyspace.EvictionDebts;
-import dev.rondo.server.keyspace.MemoryUse;
-import dev.rondo.server.keyspace.MemoryUse.Evictors;
+import dev.rondo.server.keyspace.EvictionRequests;
+import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.keyspace.NodeMemory.Evictors;
 import dev.rondo.server.proto.AllowanceProtos.Eviction;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import java.util.function.Function;
  *   <li>As an owner, it adds up the sizes that the primaries report for its slots, and asks them to evict the excess.
  *       Slots count before they have arrived. So a cache makes room for a missing replica as soon as the table names
  *       an owner for it.
- *   <li>As a primary, it turns these requests into {@link EvictionDebts}. If it can't evict, it refuses writes to the
+ *   <li>As a primary, it keeps these requests in {@link EvictionRequests}. If it can't evict, it refuses writes to the
  *       slots of a full owner.
  * </ul>
  *
@@ -34,17 +34,17 @@ final class OwnerLimits {
     /** After a sync has lacked room, a cache aims at its watermark for this time. */
     private static final long MAKES_ROOM_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A change is news if it exceeds the room of the fullest owner divided by this number. */
+    /** A change needs a report if it exceeds the room of the fullest owner divided by this number. */
     private static final int ROOM_DIVISOR = 16;
 
-    /** News can wait if the change is less than the stored bytes divided by this number. */
+    /** A report can wait if the change is less than the stored bytes divided by this number. */
     private static final int URGENT_DIVISOR = 1024;
 
     /**
      * How much more the slots of a primary take here than there. Equal entries can differ in size, for example between
      * heaps. Deletions that are under way look the same, so only the least difference of some seconds counts.
      */
-    private static final class Surplus {
+    private static final class SizeDifference {
         private static final long PERIOD_NS = TimeUnit.SECONDS.toNanos(2);
 
         private long sinceNs;
@@ -63,21 +63,21 @@ final class OwnerLimits {
     }
 
     /** The numbers of this node that can make a new report necessary. */
-    private record Levels(long aimBytes, long storedBytes, long evictedBytes, boolean isFull, boolean mayEvict) {}
+    private record Levels(long targetBytes, long storedBytes, long evictedBytes, boolean isFull, boolean mayEvict) {}
 
     private final Identity self;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final EvictionShares shares = new EvictionShares();
-    private final Map<NodeId, Surplus> surpluses = new HashMap<>();
-    private final Map<NodeId, EvictionDebts.Debt> debts = new HashMap<>();
-    private final Map<NodeId, Long> evictedBytes = new HashMap<>(); // of each debt, before the last measurement
+    private final Map<NodeId, SizeDifference> differences = new HashMap<>();
+    private final Map<NodeId, EvictionRequests.Account> accounts = new HashMap<>();
+    private final Map<NodeId, Long> evictedBytes = new HashMap<>(); // of each account, before the last measurement
     private Levels levels = new Levels(0, 0, 0, false, false); // at the same time
     private long makesRoomUntilNs;
     private long roomBytes;
     private long leastRoomBytes; // of all owners
     private long reportedChangeBytes; // of other primaries, since the last measurement
 
-    OwnerLimits(Identity self, MemoryUse memory, long nowNs) {
+    OwnerLimits(Identity self, NodeMemory memory, long nowNs) {
         this.self = self;
         this.memory = memory;
         this.makesRoomUntilNs = nowNs;
@@ -87,16 +87,20 @@ final class OwnerLimits {
         if (memory.syncBudget().takeRoomRequest()) {
             makesRoomUntilNs = nowNs + MAKES_ROOM_NS;
         }
-        long aimBytes = nowNs - makesRoomUntilNs < 0 ? memory.watermarkBytes() : memory.limitBytes();
+        long targetBytes = nowNs - makesRoomUntilNs < 0 ? memory.watermarkBytes() : memory.limitBytes();
         return new Levels(
-                aimBytes, memory.storedBytes(), memory.debts().totalEvictedBytes(), memory.isFull(), memory.mayEvict());
+                targetBytes,
+                memory.storedBytes(),
+                memory.requests().totalEvictedBytes(),
+                memory.isFull(),
+                memory.mayEvict());
     }
 
     /** Whether a new measurement is needed. With {@code onlyUrgent}, small changes don't count. */
-    boolean hasNews(boolean onlyUrgent, long nowNs) {
+    boolean needsReport(boolean onlyUrgent, long nowNs) {
         Levels now = presentLevels(nowNs);
         long changeBytes = Math.max(
-                Math.abs(now.aimBytes - levels.aimBytes),
+                Math.abs(now.targetBytes - levels.targetBytes),
                 Math.abs(now.storedBytes - levels.storedBytes)
                         + (now.evictedBytes - levels.evictedBytes)
                         + reportedChangeBytes);
@@ -116,7 +120,7 @@ final class OwnerLimits {
         levels = presentLevels(nowNs);
         reportedChangeBytes = 0;
         evictedBytes.clear();
-        debts.forEach((owner, debt) -> evictedBytes.put(owner, debt.evictedBytes()));
+        accounts.forEach((owner, account) -> evictedBytes.put(owner, account.evictedBytes()));
     }
 
     private long evictedBytes(NodeId owner) {
@@ -129,10 +133,10 @@ final class OwnerLimits {
      * @param reports returns the last report of a node; an empty one if the node is gone or silent
      */
     void request(MemoryMeasurement own, Function<NodeId, Report> reports) {
-        surpluses.keySet().retainAll(own.followed().keySet());
+        differences.keySet().retainAll(own.followed().keySet());
         List<Holding> holdings = new ArrayList<>();
         long neededBytes = own.otherBytes() + own.served().bytes;
-        for (Map.Entry<NodeId, Portion> each : own.followed().entrySet()) {
+        for (Map.Entry<NodeId, SharedSlots> each : own.followed().entrySet()) {
             Report report = reports.apply(each.getKey());
             long bytes = expectedBytes(each.getKey(), each.getValue(), report, own.atNs());
             neededBytes += bytes;
@@ -149,7 +153,7 @@ final class OwnerLimits {
         if (own.served().canEvict) {
             holdings.add(new Holding(self, own.served().bytes, evictedBytes(self.id())));
         }
-        roomBytes = levels.aimBytes - neededBytes;
+        roomBytes = levels.targetBytes - neededBytes;
         shares.divide(holdings, -roomBytes);
     }
 
@@ -157,43 +161,43 @@ final class OwnerLimits {
      * What the slots of a primary will take here. Its report counts only if it is about the same slots. Otherwise a
      * slot could count for its old and its new primary, and a failover would evict keys.
      */
-    private long expectedBytes(NodeId primary, Portion here, Report there, long nowNs) {
+    private long expectedBytes(NodeId primary, SharedSlots here, Report there, long nowNs) {
         if (!there.getEviction().getCanEvict() || there.getEviction().getSlotsHash() != here.slotsHash()) {
             return here.bytes;
         }
-        Surplus surplus = surpluses.computeIfAbsent(primary, id -> new Surplus());
-        return there.getReplicatedBytes() + surplus.update(here.bytes - there.getReplicatedBytes(), nowNs);
+        SizeDifference difference = differences.computeIfAbsent(primary, id -> new SizeDifference());
+        return there.getReplicatedBytes() + difference.update(here.bytes - there.getReplicatedBytes(), nowNs);
     }
 
     /** Follows the requests of all owners as their primary. The arguments are those of {@link #request}. */
-    void obey(MemoryMeasurement own, Function<NodeId, Report> reports) {
-        debts.keySet()
+    void followRequests(MemoryMeasurement own, Function<NodeId, Report> reports) {
+        accounts.keySet()
                 .removeIf(owner -> !owner.equals(self.id()) && !own.replicated().containsKey(owner));
-        owe(self.id(), own.served(), shares.requestedBytes(self));
+        noteRequest(self.id(), own.served(), shares.requestedBytes(self));
         leastRoomBytes = roomBytes;
         BitSet fullSlots = new BitSet();
-        own.replicated().forEach((replica, portion) -> {
+        own.replicated().forEach((replica, shared) -> {
             Report report = reports.apply(replica);
             Eviction request = report.getEviction();
-            owe(replica, portion, report.getGrantee() == self.incarnation() ? request.getRequestedBytes() : 0);
+            noteRequest(replica, shared, report.getGrantee() == self.incarnation() ? request.getRequestedBytes() : 0);
             if (report.hasEviction()) {
                 leastRoomBytes = Math.min(leastRoomBytes, request.getRoomBytes());
             }
-            if (request.getFull() && !portion.canEvict) {
-                fullSlots.or(portion.slots);
+            if (request.getFull() && !shared.canEvict) {
+                fullSlots.or(shared.slots);
             }
         });
-        memory.debts().replaceAll(debts.values());
+        memory.requests().replaceAll(accounts.values());
         memory.fullSlots(fullSlots);
     }
 
-    private void owe(NodeId owner, Portion portion, long requestedBytes) {
-        debts.computeIfAbsent(owner, id -> memory.debts().newDebt())
-                .request(portion.canEvict ? requestedBytes : 0, portion.slots);
+    private void noteRequest(NodeId owner, SharedSlots shared, long requestedBytes) {
+        accounts.computeIfAbsent(owner, id -> memory.requests().newAccount())
+                .request(shared.canEvict ? requestedBytes : 0, shared.slots);
     }
 
     /** This node's part of a report. {@code replicated} has the slots that the receiver follows. */
-    Eviction reportFor(Identity receiver, Portion replicated) {
+    Eviction reportFor(Identity receiver, SharedSlots replicated) {
         return Eviction.newBuilder()
                 .setSlotsHash(replicated.slotsHash())
                 .setCanEvict(replicated.canEvict)

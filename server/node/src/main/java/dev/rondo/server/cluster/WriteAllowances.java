@@ -6,7 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.Placement;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node divides its free heap into one share for each member, and one in reserve for reports that are under way.
  *   <li>A primary reports the size of the slots that a replica follows. What the replica has less, it has yet to apply.
  *       That memory is not free.
- *   <li>A grant is a limit for the primary's {@linkplain MemoryUse#growthBytes growth}: its reported growth plus a
+ *   <li>A grant is a limit for the primary's {@linkplain NodeMemory#growthBytes growth}: its reported growth plus a
  *       share. So a report may be lost or repeated.
  *   <li>Grants protect the heap. The same reports keep nodes within their limits; see {@link OwnerLimits}.
  *   <li>A node that is gone or silent holds nobody back. Without a grant, only a write that exceeds the whole limit
@@ -51,7 +51,7 @@ final class WriteAllowances {
 
     private final Member self;
     private final Keyspace keyspace;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final BiConsumer<NodeId, Report> bus;
     private final LongSupplier nanoTime;
     private final Map<NodeId, Received> peers = new HashMap<>(); // guarded by this, like the fields below
@@ -87,7 +87,7 @@ final class WriteAllowances {
             return true;
         }
         long nowNs = nanoTime.getAsLong();
-        if (limits.hasNews(nowNs - last.atNs() < TimeUnit.MILLISECONDS.toNanos(QUIET_PERIOD_MS), nowNs)) {
+        if (limits.needsReport(nowNs - last.atNs() < TimeUnit.MILLISECONDS.toNanos(QUIET_PERIOD_MS), nowNs)) {
             return true;
         }
         long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes());
@@ -140,7 +140,7 @@ final class WriteAllowances {
 
     private Report reportFor(MemoryMeasurement own, NodeId id, long shareBytes, boolean wantsAnswer) {
         Received peer = peers.get(id);
-        Portion replicated = own.replicated().getOrDefault(id, Portion.NONE);
+        SharedSlots replicated = own.replicated().getOrDefault(id, SharedSlots.NONE);
         return Report.newBuilder()
                 .setIncarnation(self.incarnation())
                 .setGrowthBytes(own.growthBytes())
@@ -159,7 +159,7 @@ final class WriteAllowances {
         long unappliedBytes = 0;
         for (Map.Entry<NodeId, Received> peer : peers.entrySet()) {
             Report there = peer.getValue().report;
-            Portion here = own.followed().getOrDefault(peer.getKey(), Portion.NONE);
+            SharedSlots here = own.followed().getOrDefault(peer.getKey(), SharedSlots.NONE);
             // While slots are moving, the sizes can't be compared.
             if (there.getReplicatedSlots() == here.completeSlots) {
                 unappliedBytes += Math.max(0, there.getReplicatedBytes() - here.bytes);
@@ -181,7 +181,7 @@ final class WriteAllowances {
 
     /** Limits the writes of this node by the smallest grant. The node gets a share of its own heap, like the others. */
     private void applyGrants(MemoryMeasurement own, long ownShareBytes) {
-        limits.obey(own, this::reportOf);
+        limits.followRequests(own, this::reportOf);
         if (own.replicated().isEmpty() && own.followed().isEmpty()) {
             memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
             return;

@@ -17,7 +17,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.net.Connection;
@@ -60,7 +60,7 @@ final class Admission {
     private final Execution execution;
     private final Evictor evictor;
     private final AllowanceGate allowance;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private boolean outOfMemory;
     private long admittedAtNs;
 
@@ -226,7 +226,7 @@ final class Admission {
         Keyspace keyspace = node.databases().get(0);
         List<byte[]> keys = execution.isExec(spec) ? client.transaction().keys() : spec.keysOrNone(arguments);
         return keys.isEmpty()
-                ? keyspace.tally().slots(KeyCounts.Holding.SERVED) == 0
+                ? keyspace.keyCounts().slots(KeyCounts.Holding.SERVED) == 0
                 : !keyspace.slot(KeySlot.of(keys.get(0))).isPrimary();
     }
 

@@ -1,6 +1,6 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.slab.Slabs;
 
 /**
@@ -12,7 +12,7 @@ import dev.rondo.server.slab.Slabs;
  */
 public record AllocatorStats(long allocated, long active, long resident) {
     /** Thread-safe. The cost does not depend on the data. */
-    public static AllocatorStats of(MemoryStats stats, MemoryUse memory) {
+    public static AllocatorStats of(MemoryStats stats, NodeMemory memory) {
         Slabs slabs = memory.slabs();
         long slabBytes = slabs.activeBytes();
         long active = stats.used() + Math.max(0, slabBytes - slabs.liveBytes());

@@ -6,16 +6,16 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.eviction.Evictor;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.resp.MemoryBudget;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a write wait for the next {@linkplain MemoryUse#allowGrowthTo allowance}, if that can cover it. So a client that
- * writes faster than the replicas grant memory is slowed down, and gets OOM only if there is no room. In the same
- * way, all writes {@linkplain MemoryUse#awaitsMeasurement wait for a measurement} of the heap. Confined to one event
+ * Lets a write wait for the next {@linkplain NodeMemory#allowGrowthTo allowance}, if that can cover it. So a client
+ * that writes faster than the replicas grant memory is slowed down, and gets OOM only if there is no room. In the same
+ * way, all writes {@linkplain NodeMemory#awaitsMeasurement wait for a measurement} of the heap. Confined to one event
  * loop.
  */
 final class AllowanceGate {
@@ -31,10 +31,10 @@ final class AllowanceGate {
     private static final int MAX_EVICTED_DIVISOR = 2;
 
     private final NodeRuntime runtime;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final Evictor evictor;
 
-    AllowanceGate(NodeRuntime runtime, MemoryUse memory, Evictor evictor) {
+    AllowanceGate(NodeRuntime runtime, NodeMemory memory, Evictor evictor) {
         this.runtime = runtime;
         this.memory = memory;
         this.evictor = evictor;

@@ -2,7 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.net.SharedBytes;
 import dev.rondo.server.scripting.FunctionLibraries;
 
@@ -54,7 +54,7 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
         SharedBytes large = node.network().shared;
         long restBytes = Math.max(0, measuredClientBytes(node) - large.distinctBytes())
                 + node.scripts().memoryBytes();
-        MemoryUse memory = node.databases().memory();
+        NodeMemory memory = node.databases().memory();
         memory.clients(() -> restBytes + large.distinctBytes());
         memory.other(EMPTY_NODE_BYTES + storedScriptBytes(node));
     }

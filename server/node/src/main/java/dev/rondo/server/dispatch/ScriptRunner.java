@@ -16,7 +16,7 @@ import dev.rondo.server.dispatch.Admission.Verdict;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.ReplyWriter;
@@ -607,7 +607,7 @@ public final class ScriptRunner {
         return admission.isOutOfMemory() || ScriptRun.of(call).request().isElsewhereFull();
     }
 
-    MemoryUse memory() {
+    NodeMemory memory() {
         return databases.memory();
     }
 

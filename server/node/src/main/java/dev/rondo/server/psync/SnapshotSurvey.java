@@ -3,7 +3,7 @@ package dev.rondo.server.psync;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.keyspace.Footprint;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbReader;
 import java.io.FilterInputStream;
@@ -42,7 +42,7 @@ final class SnapshotSurvey implements RdbFileReader.Visitor {
     private long start;
     private long expandedBytes;
 
-    SnapshotSurvey(MemoryUse memory) {
+    SnapshotSurvey(NodeMemory memory) {
         this.roomBytes = memory.clientLimitBytes();
         this.isBesideKeys = memory.dataBytes() > StagedRestore.MAX_WHOLE_BYTES;
     }

@@ -82,7 +82,7 @@ public final class Broker implements KeyspaceEvents.Channels {
     }
 
     @Override
-    public boolean isUnheard() {
+    public boolean hasNoSubscribers() {
         return channels.isEmpty() && patterns.isEmpty();
     }
 

@@ -11,7 +11,7 @@ import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.ReplicationProtos.Acknowledgement;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
@@ -512,7 +512,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     }
 
     /** Keeps the streams within half of the free heap. Their own limit can be more than a full node has left. */
-    public void limitStreams(MemoryUse memory) {
+    public void limitStreams(NodeMemory memory) {
         streams.fitInto(memory.clientLimitBytes() / 2);
     }
 

@@ -9,9 +9,9 @@ import dev.rondo.lua.LuaError;
 import dev.rondo.lua.LuaString;
 import dev.rondo.lua.LuaTable;
 import dev.rondo.lua.MemoryGauge;
-import dev.rondo.lua.MoveException;
 import dev.rondo.lua.Prototype;
 import dev.rondo.lua.SyntaxError;
+import dev.rondo.lua.ThreadSwitchException;
 import dev.rondo.lua.VirtualMachine;
 import dev.rondo.lua.library.MathLibrary;
 import dev.rondo.lua.library.StringLibrary;
@@ -141,7 +141,7 @@ public final class Interpreter {
     private void look(boolean canMove, long wantedBytes) {
         hasLooked = true;
         if (canMove && runtime.nanoTime() - beganAtNs > maxInlineNs) {
-            throw new MoveException();
+            throw new ThreadSwitchException();
         }
         if (isLoading && runtime.nanoTime() - loadingSinceNs > maxLoadingNs) {
             throw ending("ERR FUNCTION LOAD timeout");
@@ -216,7 +216,7 @@ public final class Interpreter {
         } catch (LuaError e) {
             reply.truncate(start);
             ScriptReply.fail(machine, e, reply, name);
-        } catch (MoveException e) {
+        } catch (ThreadSwitchException e) {
             isInterrupted = true;
             hasLooked = true; // the script is not short, because it would move again
             throw new ScriptMovesException();

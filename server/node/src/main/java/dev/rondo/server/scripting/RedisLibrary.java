@@ -5,7 +5,7 @@ import dev.rondo.lua.HostFunction;
 import dev.rondo.lua.LuaError;
 import dev.rondo.lua.LuaString;
 import dev.rondo.lua.LuaTable;
-import dev.rondo.lua.MoveException;
+import dev.rondo.lua.ThreadSwitchException;
 import dev.rondo.lua.VirtualMachine;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.encoding.ScoreText;
@@ -136,7 +136,7 @@ final class RedisLibrary {
         try {
             refusal = host().call(command, reply);
         } catch (ScriptMovesException e) {
-            throw new MoveException();
+            throw new ThreadSwitchException();
         }
         if (refusal != null) {
             throw LuaError.of(ErrorTable.ofCommand(ErrorTable.withCode(refusal)));

@@ -18,7 +18,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.Locked;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import dev.rondo.server.pubsub.Broker;
@@ -42,7 +42,7 @@ class OwnerLimitsTest {
 
     private final class Node {
         final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
-        final MemoryUse memory = databases.memory();
+        final NodeMemory memory = databases.memory();
         final Member member;
         final WriteAllowances allowances;
         final Evictor evictor;

@@ -32,7 +32,7 @@ class EntryTest {
     private static final Limits LIMITS = Limits.DEFAULT;
 
     private final Slot slot = Locked.lock(new Slot(
-            0, 7, new TrackingTable(NodeRuntime.system()), new MemoryUse(NodeRuntime.system()), new SlotIndexes()));
+            0, 7, new TrackingTable(NodeRuntime.system()), new NodeMemory(NodeRuntime.system()), new SlotIndexes()));
 
     enum Shape {
         LIST,

@@ -59,7 +59,7 @@ final class ArrayAggregates {
                 StreamSupport.stream(read(call).in(range).spliterator(), false).map(Element::bytes);
         ReplyWriter reply = call.reply();
         switch (operation) {
-            case SUM -> reduce(reply, elements, Numeral::plus);
+            case SUM -> reduce(reply, elements, NumericElement::plus);
             case MIN -> reduce(reply, elements, (least, next) -> next.isBelow(least) ? next : least);
             case MAX -> reduce(reply, elements, (most, next) -> most.isBelow(next) ? next : most);
             case AND -> reduceBits(reply, elements, (bits, next) -> bits & next);
@@ -72,19 +72,19 @@ final class ArrayAggregates {
         }
     }
 
-    private static void reduce(ReplyWriter reply, Stream<byte[]> elements, BinaryOperator<Numeral> step) {
+    private static void reduce(ReplyWriter reply, Stream<byte[]> elements, BinaryOperator<NumericElement> step) {
         numbers(elements).reduce(step).ifPresentOrElse(result -> reply.bulk(result.text()), reply::nullBulk);
     }
 
     private static void reduceBits(ReplyWriter reply, Stream<byte[]> elements, LongBinaryOperator step) {
         numbers(elements)
-                .filter(Numeral::fitsLong)
+                .filter(NumericElement::fitsLong)
                 .mapToLong(number -> number.finite().truncated())
                 .reduce(step)
                 .ifPresentOrElse(reply::integer, reply::nullBulk);
     }
 
-    private static Stream<Numeral> numbers(Stream<byte[]> elements) {
+    private static Stream<NumericElement> numbers(Stream<byte[]> elements) {
         int[] extremes = {0};
         return elements.map(element -> {
                     if (!Ascii.isLong(element)
@@ -93,7 +93,7 @@ final class ArrayAggregates {
                         throw new CommandException(
                                 "ERR too much work: too many numbers have an exponent of four digits");
                     }
-                    return Numeral.parse(element);
+                    return NumericElement.parse(element);
                 })
                 .filter(Objects::nonNull);
     }

@@ -91,7 +91,7 @@ final class ArrayCodec implements ValueCodec<ArrayValue> {
             return Ascii.decimal(in.readLittleEndian(Long.BYTES));
         }
         if (tag == DOUBLE) {
-            return Ascii.bytes(Numeral.textOfStored(in.readDouble()));
+            return Ascii.bytes(NumericElement.textOfStored(in.readDouble()));
         }
         byte[] bytes = in.readStringBytes();
         require(tag == STRING || tag == SHORT_STRING && bytes.length <= MAX_SHORT_BYTES);

@@ -101,7 +101,7 @@ final class BloomCommands {
         BloomFilter filter = Call.valueOf(entry, BloomFilter.class);
         List<byte[]> effect = effect(call, "BF.MADD");
         int withoutItems = effect.size();
-        Work work = new Work(call);
+        StepBudget work = new StepBudget(call);
         int at = options.firstItem();
         for (boolean isFull = false; at < call.count() && !isFull; at++) {
             Insertion result = work.trySpend(filter.steps())
@@ -112,7 +112,7 @@ final class BloomCommands {
                 case FULL -> replyItemError(call, "ERR non scaling filter is full");
                 case TOO_LARGE -> call.reply().error("ERR problem inserting into filter");
                 case NO_MEMORY -> call.reply().error(Errors.OUT_OF_MEMORY);
-                case NO_TIME -> call.reply().error(Work.TOO_MUCH);
+                case NO_TIME -> call.reply().error(StepBudget.TOO_MUCH);
             }
             if (result == Insertion.ADDED) {
                 effect.add(call.argument(at));
@@ -128,7 +128,7 @@ final class BloomCommands {
 
     private static Consumer<byte[]> lookUp(Call call) {
         BloomFilter filter = valueOrNull(call.read(call.argument(1)), BloomFilter.class);
-        Work.admit(call, 1, item -> filter == null ? 0 : filter.steps());
+        StepBudget.admit(call, 1, item -> filter == null ? 0 : filter.steps());
         return item -> call.reply().bool(filter != null && filter.contains(item));
     }
 

@@ -60,7 +60,7 @@ final class BloomFilter extends Value implements FieldWriter.Source {
         return layers.stream().mapToLong(layer -> layer.shape().capacity()).sum();
     }
 
-    /** The {@link Work} for one item. */
+    /** The {@link StepBudget} for one item. */
     long steps() {
         return hashes;
     }

@@ -78,7 +78,7 @@ final class CountMinCommands {
             require(integer(call, at, "CMS: Cannot parse number") >= 0, "CMS: Number cannot be negative");
         }
         CountMinSketch sketch = Call.valueOf(entry, CountMinSketch.class);
-        Work.admit(call, 2, sketch.grid()::steps);
+        StepBudget.admit(call, 2, sketch.grid()::steps);
         call.reply().array(call.count() / 2 - 1);
         for (int at = 2; at < call.count(); at += 2) {
             long estimate = sketch.add(call.argument(at), call.longArgument(at + 1));
@@ -93,7 +93,7 @@ final class CountMinCommands {
 
     private static void query(Call call) {
         CountMinSketch sketch = read(call, 1);
-        Work.admit(call, 1, sketch.grid()::steps);
+        StepBudget.admit(call, 1, sketch.grid()::steps);
         replyForEachItem(call, item -> call.reply().integer(sketch.estimate(item)));
     }
 

@@ -157,7 +157,7 @@ final class CuckooCommands {
                 case FULL -> call.reply().error("Filter is full");
                 case TOO_LARGE -> call.reply().error("ERR Insufficient memory");
                 case NO_MEMORY -> call.reply().error(Errors.OUT_OF_MEMORY);
-                case NO_TIME -> call.reply().error(Work.TOO_MUCH);
+                case NO_TIME -> call.reply().error(StepBudget.TOO_MUCH);
             }
         });
     }
@@ -183,7 +183,7 @@ final class CuckooCommands {
         call.reply().array(call.count() - firstItem);
         addItems(call, entry, firstItem, mode, result -> {
             if (result == Insertion.NO_TIME) {
-                call.reply().error(Work.TOO_MUCH);
+                call.reply().error(StepBudget.TOO_MUCH);
             } else if (result == Insertion.TOO_LARGE && call.mustObey()) {
                 call.reply().error("ERR Insufficient memory"); // the source may have stored the item
             } else if (mode == Mode.ALWAYS && call.reply().isResp3()) {
@@ -198,7 +198,7 @@ final class CuckooCommands {
         CuckooFilter filter = Call.valueOf(entry, CuckooFilter.class);
         List<byte[]> effect = effect(call, "CF.INSERT", "ITEMS");
         int withoutItems = effect.size();
-        Work work = new Work(call);
+        StepBudget work = new StepBudget(call);
         for (int at = firstItem; at < call.count(); at++) {
             if (!work.trySpend(filter.stepsToAdd())) {
                 reply.accept(Insertion.NO_TIME);
@@ -221,7 +221,7 @@ final class CuckooCommands {
 
     private static Consumer<byte[]> lookUp(Call call) {
         CuckooFilter filter = valueOrNull(call.read(call.argument(1)), CuckooFilter.class);
-        Work.admit(call, 1, item -> filter == null ? 0 : filter.stepsToCount());
+        StepBudget.admit(call, 1, item -> filter == null ? 0 : filter.stepsToCount());
         return item -> call.reply().bool(filter != null && filter.count(item) > 0);
     }
 

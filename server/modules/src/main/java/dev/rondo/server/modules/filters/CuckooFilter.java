@@ -84,12 +84,12 @@ final class CuckooFilter extends Value implements FieldWriter.Source {
         }
     }
 
-    /** The {@link Work} of {@link #count}. */
+    /** The {@link StepBudget} of {@link #count}. */
     long stepsToCount() {
         return 2L * shape.bucketSize() * layers.size();
     }
 
-    /** The {@link Work} of {@link #add}. Each move searches a bucket, and may be undone. */
+    /** The {@link StepBudget} of {@link #add}. Each move searches a bucket, and may be undone. */
     long stepsToAdd() {
         return stepsToCount() + shape.maxIterations() * (shape.bucketSize() + 2L);
     }
@@ -157,7 +157,7 @@ final class CuckooFilter extends Value implements FieldWriter.Source {
     private final class Compaction {
         // The footprint is no measure here, because it differs between JVMs.
         private long probesLeft = Math.min(
-                Work.MAX_STEPS,
+                StepBudget.MAX_STEPS,
                 (MAX_PROBES_PER_BYTE + 2L * shape.bucketSize())
                         * tables().stream().mapToLong(Table::length).sum());
 

@@ -31,7 +31,7 @@ record Grid(int width, int depth) {
         return (long) width * depth;
     }
 
-    /** The {@link Work} to find and change the cells of an item. */
+    /** The {@link StepBudget} to find and change the cells of an item. */
     long steps(byte[] item) {
         return (long) depth * (STEPS_PER_CELL + item.length / Integer.BYTES);
     }

@@ -10,6 +10,6 @@ enum Insertion {
     TOO_LARGE,
     /** The node has no room for another layer. */
     NO_MEMORY,
-    /** The items before this one have used up the {@link Work} of the command. */
+    /** The items before this one have used up the {@link StepBudget} of the command. */
     NO_TIME
 }

@@ -151,7 +151,8 @@ final class TDigestCommands {
         }
         long centroids = sum.centroids()
                 + sources.keySet().stream().mapToLong(TDigest::centroids).sum();
-        new Work(call).spend(sources.size() * Math.min(centroids, sum.capacity())); // a source can move all centroids
+        new StepBudget(call)
+                .spend(sources.size() * Math.min(centroids, sum.capacity())); // a source can move all centroids
         sources.forEach((source, times) -> addTo(sum, source, times, call));
         call.set(call.argument(1), sum);
         call.reply().ok();

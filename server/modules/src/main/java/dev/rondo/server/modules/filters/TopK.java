@@ -102,7 +102,7 @@ final class TopK extends Value implements FieldWriter.Source {
         return estimate;
     }
 
-    /** The {@link Work} of {@link #add}. */
+    /** The {@link StepBudget} of {@link #add}. */
     long stepsToAdd(byte[] item) {
         return grid.steps(item) + top.capacity();
     }

@@ -75,7 +75,7 @@ final class TopKCommands {
     private static void add(Call call) {
         Entry entry = write(call);
         TopK sketch = Call.valueOf(entry, TopK.class);
-        Work.admit(call, 1, sketch::stepsToAdd);
+        StepBudget.admit(call, 1, sketch::stepsToAdd);
         replyForEachItem(call, item -> call.reply().bulkOrNull(sketch.add(item, 1)));
         call.changed(entry);
     }
@@ -85,7 +85,7 @@ final class TopKCommands {
         call.requireArity(call.count() % 2 == 0);
         Entry entry = write(call);
         TopK sketch = Call.valueOf(entry, TopK.class);
-        Work.admit(call, 2, sketch::stepsToAdd);
+        StepBudget.admit(call, 2, sketch::stepsToAdd);
         int mark = call.reply().mark();
         int replies = 0;
         for (int at = 2; at < call.count(); at += 2) {
@@ -103,13 +103,13 @@ final class TopKCommands {
 
     private static void query(Call call) {
         TopK sketch = read(call);
-        Work.admit(call, 1, item -> sketch.size());
+        StepBudget.admit(call, 1, item -> sketch.size());
         replyForEachItem(call, item -> call.reply().bool(sketch.isListed(item)));
     }
 
     private static void count(Call call) {
         TopK sketch = read(call);
-        Work.admit(call, 1, sketch.grid()::steps);
+        StepBudget.admit(call, 1, sketch.grid()::steps);
         replyForEachItem(call, item -> call.reply().integer(sketch.estimate(item)));
     }
 

@@ -207,7 +207,7 @@ class FilterCommandsTest {
         server.run("TOPK.RESERVE t 100000 1 4096 0.9");
         for (String command :
                 List.of("CMS.INCRBY c", "CMS.QUERY c", "TOPK.ADD t", "TOPK.INCRBY t", "TOPK.QUERY t", "TOPK.COUNT t")) {
-            assertEquals("-" + Work.TOO_MUCH, server.run(command + " 1".repeat(10_000)), command);
+            assertEquals("-" + StepBudget.TOO_MUCH, server.run(command + " 1".repeat(10_000)), command);
             assertEquals(List.of(), server.effects());
         }
     }
@@ -216,14 +216,14 @@ class FilterCommandsTest {
     void aBloomFilterWithManyHashesRefusesAVeryLongLookup() {
         server.checked(false);
         server.run("BF.RESERVE b 1e-300 10");
-        assertEquals("-" + Work.TOO_MUCH, server.run("BF.MEXISTS b" + " 1".repeat(600_000)));
+        assertEquals("-" + StepBudget.TOO_MUCH, server.run("BF.MEXISTS b" + " 1".repeat(600_000)));
     }
 
     @Test
     void aFilterKeepsAndReplicatesTheItemsThatItHadTimeFor() {
         server.run("CF.RESERVE k 1000 BUCKETSIZE 255 MAXITERATIONS 65535");
         assertEquals(
-                "[" + "1, ".repeat(31) + "-" + Work.TOO_MUCH + "]",
+                "[" + "1, ".repeat(31) + "-" + StepBudget.TOO_MUCH + "]",
                 server.run("CF.INSERT k ITEMS" + " ant".repeat(32)));
         assertEquals(List.of("CF.INSERT k ITEMS" + " ant".repeat(31)), server.effects());
     }

@@ -15,7 +15,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
@@ -185,7 +185,7 @@ public final class SnapshotSessions {
             served.set(slot.index(), slot.isPrimary());
             held.set(slot.index(), slot.role() != Slot.Role.ABSENT);
         }
-        MemoryUse memory = databases.memory();
+        NodeMemory memory = databases.memory();
         long roomBytes = memory.limitBytes() - memory.storedBytes();
         return new BackupSourceStatus(
                 cluster == null ? "" : cluster.id(),

@@ -2,7 +2,7 @@ package dev.rondo.server.bootstrap.process;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.rondo.server.jvm.JvmOptions;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -51,15 +51,15 @@ public final class GcPacing {
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private long softMaxBytes; // 0 before the first tick
 
-    private GcPacing(MemoryUse memory) {
+    private GcPacing(NodeMemory memory) {
         this.memory = memory;
     }
 
     /** The pacing of a JVM that nothing else uses. Returns nothing for other collectors, or if the user set a limit. */
-    public static Optional<GcPacing> ofJvm(MemoryUse memory) {
+    public static Optional<GcPacing> ofJvm(NodeMemory memory) {
         boolean isOurs = JvmOptions.isOn("UseShenandoahGC")
                 && ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                         .noneMatch(flag -> flag.contains(OPTION));

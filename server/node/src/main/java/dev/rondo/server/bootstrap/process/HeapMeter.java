@@ -3,7 +3,7 @@ package dev.rondo.server.bootstrap.process;
 import dev.rondo.runtime.Heap;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.jvm.Sizing;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how much data the JVM's heap has room for, and passes the limit to {@link MemoryUse}. A JVM with a heap full
- * of data does nothing but collect garbage. The limit prevents this, whatever clients write.
+ * Measures how much data the JVM's heap has room for, and passes the limit to {@link NodeMemory}. A JVM with a heap
+ * full of data does nothing but collect garbage. The limit prevents this, whatever clients write.
  *
  * <p>Garbage collections leave more memory in use than the memory accounting knows of, such as the JVM's own objects.
  * The limit is reduced by this surplus. The minimum of the last three collections counts, because most collectors also
@@ -40,13 +40,13 @@ public final class HeapMeter implements AutoCloseable {
     static final long CONFIRM_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** For so long, writes wait instead of being refused if only a large surplus makes the heap full. */
-    static final long DOUBT_NS = 4 * CONFIRM_NS;
+    static final long UNCONFIRMED_NS = 4 * CONFIRM_NS;
 
     private static final long NS_BETWEEN_WARNINGS = TimeUnit.MINUTES.toNanos(1);
     private static final Logger log = LoggerFactory.getLogger(HeapMeter.class);
 
     private final NodeRuntime runtime;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final long heapBytes;
     private final long[] surplus = new long[COLLECTIONS]; // guarded by this
     private int collections; // guarded by this
@@ -58,11 +58,11 @@ public final class HeapMeter implements AutoCloseable {
     private long warnedAtNs;
 
     /** Measures nothing before {@link #start}. */
-    public HeapMeter(NodeRuntime runtime, MemoryUse memory) {
+    public HeapMeter(NodeRuntime runtime, NodeMemory memory) {
         this(runtime, memory, Runtime.getRuntime().maxMemory());
     }
 
-    public HeapMeter(NodeRuntime runtime, MemoryUse memory, long heapBytes) {
+    public HeapMeter(NodeRuntime runtime, NodeMemory memory, long heapBytes) {
         this.runtime = runtime;
         this.measuredAtNs = runtime.nanoTime();
         this.hadRoomAtNs = runtime.nanoTime();
@@ -131,7 +131,7 @@ public final class HeapMeter implements AutoCloseable {
         // G1 may measure nothing before the heap is full, so the Raft logs count at once.
         long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
         hadRoomAtNs = memory.isHeapFull() ? hadRoomAtNs : nowNs;
-        memory.markHeapUnconfirmed(isSurplusLarge() && nowNs - hadRoomAtNs < DOUBT_NS);
+        memory.markHeapUnconfirmed(isSurplusLarge() && nowNs - hadRoomAtNs < UNCONFIRMED_NS);
         memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
         memory.nominalHeapBytes((long) (heapBytes * MOST_USED) - assumedSurplus());
         memory.headroomBytes((long) (heapBytes * HEADROOM));

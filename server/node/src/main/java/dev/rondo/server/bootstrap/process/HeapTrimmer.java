@@ -5,7 +5,7 @@ import static dev.rondo.server.jvm.JvmOptions.isOn;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Threads;
 import dev.rondo.runtime.Worker;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HeapTrimmer {
     /** Minimum time between two trims. Data must also be gone for this time. It is jemalloc's default for Redis. */
-    static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(10);
+    static final long DELAY_NS = TimeUnit.SECONDS.toNanos(10);
     /** The pause after a trim is at least this many times as long as the trim. Any client may ask for trims. */
     private static final int PAUSE_FACTOR = 9;
     /** A smaller gain is not worth a collection, unless somebody asks for it. */
@@ -31,13 +31,13 @@ public final class HeapTrimmer {
     }
 
     private final Collector heap;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private long trimBeganAtNs;
     private long nextTrimAtNs;
     private long keptDataAtNs; // when the node last had most of its data
     private long mostUsedBytes; // since the last trim
 
-    HeapTrimmer(Collector heap, MemoryUse memory, long nowNs) {
+    HeapTrimmer(Collector heap, NodeMemory memory, long nowNs) {
         this.heap = heap;
         this.memory = memory;
         this.nextTrimAtNs = nowNs;
@@ -48,7 +48,7 @@ public final class HeapTrimmer {
      * The trimmer for a JVM that nothing else uses. Returns nothing if a collection on request would stop the node: the
      * others could take it for dead.
      */
-    public static Optional<HeapTrimmer> ofJvm(NodeRuntime runtime, MemoryUse memory) {
+    public static Optional<HeapTrimmer> ofJvm(NodeRuntime runtime, NodeMemory memory) {
         boolean isConcurrent =
                 isOn("UseZGC") || (isOn("ExplicitGCInvokesConcurrent") && (isOn("UseShenandoahGC") || isOn("UseG1GC")));
         return isConcurrent
@@ -59,7 +59,7 @@ public final class HeapTrimmer {
     /** Must be called several times a second. */
     public void tick(long nowNs) {
         if (heap.isTrimming()) {
-            nextTrimAtNs = nowNs + Math.max(PATIENCE_NS, PAUSE_FACTOR * (nowNs - trimBeganAtNs));
+            nextTrimAtNs = nowNs + Math.max(DELAY_NS, PAUSE_FACTOR * (nowNs - trimBeganAtNs));
             return;
         }
         long usedBytes = memory.usedBytes();
@@ -67,10 +67,10 @@ public final class HeapTrimmer {
         if (mostUsedBytes - usedBytes < Math.max(MIN_GAIN_BYTES, mostUsedBytes / 2)) {
             keptDataAtNs = nowNs;
         }
-        boolean hasLostData = nowNs - keptDataAtNs >= PATIENCE_NS;
+        boolean hasLostData = nowNs - keptDataAtNs >= DELAY_NS;
         if (nowNs - nextTrimAtNs >= 0 && (memory.takePurgeRequest() || hasLostData)) {
             trimBeganAtNs = nowNs;
-            nextTrimAtNs = nowNs + PATIENCE_NS;
+            nextTrimAtNs = nowNs + DELAY_NS;
             keptDataAtNs = nowNs;
             mostUsedBytes = usedBytes;
             heap.trim();

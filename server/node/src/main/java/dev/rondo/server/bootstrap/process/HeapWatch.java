@@ -4,7 +4,7 @@ import dev.rondo.runtime.Agent;
 import dev.rondo.runtime.Heap;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Worker;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class HeapWatch implements AutoCloseable {
     private static final long STEP_BYTES = Math.min(MIN_FREE_BYTES, RESERVE_BYTES / 4);
 
     private final NodeRuntime runtime;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final Heap.Probe probe;
     private volatile @Nullable Worker worker;
     private volatile Runnable end;
@@ -45,7 +45,7 @@ public final class HeapWatch implements AutoCloseable {
     private int failures; // confined to the worker
 
     /** @param end runs at most once, after a little memory was freed for it */
-    public HeapWatch(NodeRuntime runtime, MemoryUse memory, Runnable end) {
+    public HeapWatch(NodeRuntime runtime, NodeMemory memory, Runnable end) {
         this.runtime = runtime;
         this.probe = runtime.heap().newProbe();
         this.memory = memory;

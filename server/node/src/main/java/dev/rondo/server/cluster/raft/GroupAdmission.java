@@ -6,7 +6,7 @@ import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.SyncBudget;
 import java.util.HashMap;
 import java.util.List;
@@ -65,7 +65,7 @@ final class GroupAdmission {
      * heap counts: a group above its maxmemory needs replicas too.
      */
     long admitAllKeys(GroupStatus status) {
-        long roomBytes = MemoryUse.withTolerance(Math.max(1, keyspace.memory().heapBytes()));
+        long roomBytes = NodeMemory.withTolerance(Math.max(1, keyspace.memory().heapBytes()));
         if (status.has(self) || status.bytes() <= roomBytes) {
             refusal = null;
             return status.isKnown() ? 1 : 0;
@@ -82,7 +82,7 @@ final class GroupAdmission {
     }
 
     private void reserve(int group, long missingBytes, boolean isRefill) {
-        MemoryUse memory = keyspace.memory();
+        NodeMemory memory = keyspace.memory();
         // A refusal makes a cache evict only down to its watermark. It evicts the rest once it is a member.
         // Until then, the heap must hold the group.
         boolean mayBeginEarly = memory.isCache() && reservations.isEmpty() && missingBytes <= memory.freeBytes();

@@ -10,7 +10,7 @@ import dev.rondo.server.cluster.raft.group.PlannedNode;
 import dev.rondo.server.cluster.raft.group.ReplicaPlanner;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import dev.rondo.server.proto.RaftProtos.PlacementStatus;
 import java.util.HashSet;
@@ -46,7 +46,7 @@ final class PlanGossip {
     private final long self;
     private final String clientAddress;
     private final PeerTable peerTable;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final GroupAdmission admission;
     private final Supplier<PlacementSettings> settings;
     private final LongSupplier nanoTime;

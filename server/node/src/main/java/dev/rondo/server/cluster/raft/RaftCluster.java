@@ -349,7 +349,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     @Override
     public SyncProgress syncProgress() {
-        int loading = databases.get(0).tally().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
+        int loading = databases.get(0).keyCounts().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
         List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         return new SyncProgress(
                 Math.max(loading, health.incompleteGroups(statuses) * peerTable.slotsPerGroup()),

@@ -14,10 +14,10 @@ import dev.rondo.server.keyspace.Keyspace;
 record SlotCounts(int primary, int replica, int incomplete) {
     /** Counts the slots. Takes no lock. */
     static SlotCounts of(Keyspace keyspace) {
-        KeyCounts tally = keyspace.tally();
+        KeyCounts keyCounts = keyspace.keyCounts();
         return new SlotCounts(
-                tally.slots(Holding.SERVED),
-                tally.slots(Holding.COMPLETE_REPLICA),
-                tally.slots(Holding.INCOMPLETE_REPLICA));
+                keyCounts.slots(Holding.SERVED),
+                keyCounts.slots(Holding.COMPLETE_REPLICA),
+                keyCounts.slots(Holding.INCOMPLETE_REPLICA));
     }
 }

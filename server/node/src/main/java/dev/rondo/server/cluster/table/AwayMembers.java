@@ -118,7 +118,7 @@ public final class AwayMembers {
     public void forgetDeletions(Keyspace keyspace, long nowMs) {
         long forMs = retentionMs(nowMs);
         keyspace.forgetDeletions(nowMs - forMs);
-        while (tombstoneBudget.isCrowded() && forMs > RECENT_MS) {
+        while (tombstoneBudget.needsTrimming() && forMs > RECENT_MS) {
             forMs = Math.max(RECENT_MS, forMs / 2);
             tombstoneBudget.droppedEarly(keyspace.forgetDeletions(nowMs - forMs));
         }

@@ -2,7 +2,7 @@ package dev.rondo.server.cluster.table;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Worker;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ public final class DiskCapacity {
      *
      * @param folder where the AOF is; null if there is none
      */
-    public void measure(@Nullable Path folder, MemoryUse memory) {
+    public void measure(@Nullable Path folder, NodeMemory memory) {
         if (folder == null) {
             bytes = Long.MAX_VALUE;
         } else if (measuring == null || !measuring.isAlive()) {
@@ -46,7 +46,7 @@ public final class DiskCapacity {
     }
 
     /** Like {@link #measure}, but waits for the disk. */
-    public void measureNow(Path folder, MemoryUse memory) {
+    public void measureNow(Path folder, NodeMemory memory) {
         try {
             // Further data is appended once, and a rewrite writes all data again.
             bytes = Files.getFileStore(folder).getUsableSpace() / 2 + memory.storedBytes() / 2;

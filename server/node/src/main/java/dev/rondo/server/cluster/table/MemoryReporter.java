@@ -3,7 +3,7 @@ package dev.rondo.server.cluster.table;
 import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotSizes;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.replication.replica.RefusedSyncs;
 import java.util.BitSet;
 import java.util.function.LongSupplier;
@@ -14,7 +14,7 @@ public final class MemoryReporter {
     private static final int NEWS_DIVISOR = 100;
 
     private final Keyspace keyspace;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final RefusedSyncs refusedSyncs;
     private final LongSupplier diskBytes;
     private volatile MemoryReport last = MemoryReport.UNKNOWN;
@@ -31,7 +31,7 @@ public final class MemoryReporter {
         long limitBytes = memory.nominalLimitBytes();
         MemoryReport report = new MemoryReport(
                 limitBytes,
-                MemoryUse.withTolerance(limitBytes),
+                NodeMemory.withTolerance(limitBytes),
                 refillBytes(),
                 watermarkBytes(),
                 memory.storedBytes(),
@@ -55,7 +55,7 @@ public final class MemoryReporter {
     }
 
     private long refillBytes() {
-        return Math.min(MemoryUse.withTolerance(memory.nominalLimitBytes()), diskBytes.getAsLong());
+        return Math.min(NodeMemory.withTolerance(memory.nominalLimitBytes()), diskBytes.getAsLong());
     }
 
     private long watermarkBytes() {

@@ -85,7 +85,7 @@ public final class PlannerAuthority implements SlotAuthority {
 
     @Override
     public SyncProgress syncProgress() {
-        int incomplete = replication.states().keyspace().tally().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
+        int incomplete = replication.states().keyspace().keyCounts().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
         return new SyncProgress(incomplete, replication.slotsMoving(), replication.bytesSynced());
     }
 

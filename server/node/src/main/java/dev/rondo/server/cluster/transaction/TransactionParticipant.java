@@ -8,7 +8,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
@@ -41,7 +41,7 @@ final class TransactionParticipant {
 
     private final Groups groups;
     private final Keyspace keyspace;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final MissingKeys missing;
     private final SlotCommitter slots;
     private final LongSupplier nanoTime;

@@ -245,8 +245,8 @@ public final class DebugCommands {
                 entry.version(),
                 DataType.encoding(entry.value(), entry.name().length),
                 form.size(),
-                entry.useMark() & LRU_MASK,
-                LruLfuClock.idleSeconds(entry.useMark(), call.nowMs()));
+                entry.lruField() & LRU_MASK,
+                LruLfuClock.idleSeconds(entry.lruField(), call.nowMs()));
     }
 
     /**

@@ -20,7 +20,7 @@ import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import dev.rondo.server.slab.Slabs;
@@ -120,7 +120,7 @@ public final class MemoryCommands {
     }
 
     private void doctor(Call call) {
-        MemoryUse memory = call.databases().memory();
+        NodeMemory memory = call.databases().memory();
         AllocatorStats allocator = AllocatorStats.of(MemoryStats.of(parts.node().get()), memory);
         String finding = "Nothing is wrong with the memory of this node.\n";
         if (keys() == 0) {

@@ -130,7 +130,7 @@ public final class ServerCommands {
         if (words.contains("safe")
                 && !words.contains("force")
                 && call.isCluster()
-                && call.keyspace().tally().slots(KeyCounts.Holding.SERVED) > 0) {
+                && call.keyspace().keyCounts().slots(KeyCounts.Holding.SERVED) > 0) {
             log.error("SHUTDOWN SAFE refused: this node serves slots. 'rondo admin check' says whether it may stop");
             throw new CommandException("ERR Errors trying to SHUTDOWN. Check logs.");
         }

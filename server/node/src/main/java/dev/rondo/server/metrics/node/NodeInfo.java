@@ -16,7 +16,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.ScriptLanes;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.EvictionRules;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.keyspace.TrackingTable;
 import dev.rondo.server.metrics.Info;
@@ -245,7 +245,7 @@ public final class NodeInfo {
 
     private void memory(InfoText text) {
         MemoryStats stats = MemoryStats.of(node.get());
-        MemoryUse memory = node.get().databases().memory();
+        NodeMemory memory = node.get().databases().memory();
         EvictionRules rules = memory.rules();
         long used = stats.used();
         long peak = Math.max(memory.peakBytes(), used);
@@ -383,7 +383,7 @@ public final class NodeInfo {
     private void stats(InfoText text) {
         CommandStats stats = commandStats();
         TrackingTable tracking = node.get().databases().tracking();
-        MemoryUse memory = node.get().databases().memory();
+        NodeMemory memory = node.get().databases().memory();
         Compactor compactor = node.get().databases().memory().slabs().compactor();
         text.field("total_connections_received", network.connectionsReceived.sum())
                 .field("total_commands_processed", stats.sum(shard -> shard.processed))

@@ -12,7 +12,7 @@ import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Database;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.metrics.Watchdog;
@@ -126,7 +126,7 @@ public final class NodeMetrics {
     }
 
     private void memory(Metrics metrics) {
-        MemoryUse use = node.databases().memory();
+        NodeMemory use = node.databases().memory();
         MemoryStats memory = MemoryStats.of(node);
         AllocatorStats allocator = AllocatorStats.of(memory, use);
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())

@@ -4,7 +4,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SnapshotBudget;
@@ -45,7 +45,7 @@ final class KeyspaceSnapshot {
     private final AtomicLong keysWritten = new AtomicLong();
     private final SnapshotBudget.Account account;
 
-    private KeyspaceSnapshot(boolean hasVersions, Dialect dialect, MemoryUse memory) {
+    private KeyspaceSnapshot(boolean hasVersions, Dialect dialect, NodeMemory memory) {
         this.runtime = memory.runtime();
         this.dialect = dialect;
         this.hasVersions = hasVersions;
@@ -99,7 +99,7 @@ final class KeyspaceSnapshot {
     private void add(List<Slot> all) {
         if (!all.isEmpty()) {
             Slot any = all.get(0);
-            any.tally().used().forEach(counts -> add(any.database() + counts.prefix(), counts, all));
+            any.keyCounts().used().forEach(counts -> add(any.database() + counts.prefix(), counts, all));
         }
     }
 

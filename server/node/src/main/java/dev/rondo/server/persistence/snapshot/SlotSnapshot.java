@@ -76,7 +76,7 @@ final class SlotSnapshot implements CopyOnWriteView {
     }
 
     private int keysIn(Slot slot) {
-        return slot.tally().of(prefix).keys(slot.index());
+        return slot.keyCounts().of(prefix).keys(slot.index());
     }
 
     /** The number of keys at the start. */

@@ -4,7 +4,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.protocol.ReplacedKeys;
@@ -113,7 +113,7 @@ public final class MergeReceiver {
      * it must keep gets in even then, as it would from a client, and other keys are evicted for it.
      */
     private static boolean hasRoom(Slot slot, KeyState state) {
-        MemoryUse memory = slot.memory();
+        NodeMemory memory = slot.memory();
         boolean displacesOthers = memory.mayEvict() && !isEvictable(slot, state);
         return !memory.isFull()
                 && (!memory.isOverfull() || displacesOthers)

@@ -376,7 +376,7 @@ public final class InSyncReplicas {
      */
     public void endAll(Slot slot) {
         slot.position().nextSequence(); // no replica has this number
-        slot.listeners().doubt();
+        slot.listeners().anyKeyMayHaveChanged();
         for (SlotSubscription subscription : of(slot.index())) {
             try {
                 end(slot.index(), subscription);

@@ -1,6 +1,6 @@
 package dev.rondo.server.replication.replica;
 
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SyncBudget;
 import java.util.BitSet;
@@ -29,7 +29,7 @@ public final class RefusedSyncs {
 
     private record Refusal(long missingBytes, boolean isNew, long atNs) {}
 
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final SyncBudget budget;
     private final IntPredicate isRefill;
     private final LongSupplier nanoTime;
@@ -37,7 +37,7 @@ public final class RefusedSyncs {
     private long warnedAtNs;
 
     /** @param isRefill whether a slot belonged on this node before its start */
-    public RefusedSyncs(MemoryUse memory, IntPredicate isRefill, LongSupplier nanoTime) {
+    public RefusedSyncs(NodeMemory memory, IntPredicate isRefill, LongSupplier nanoTime) {
         this.isRefill = isRefill;
         this.memory = memory;
         this.budget = memory.syncBudget();

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Locked;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
@@ -18,7 +18,7 @@ class HeapMeterTest {
 
     private final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
     private final Slot slot = Locked.lock(databases.get(0).slot(3));
-    private final MemoryUse memory = databases.memory();
+    private final NodeMemory memory = databases.memory();
     private final HeapMeter meter = new HeapMeter(NodeRuntime.system(), memory, 100 * MB);
 
     private void hold(int megabytes) {
@@ -216,7 +216,7 @@ class HeapMeterTest {
         meter.tick(nowNs);
         assertTrue(memory.awaitsMeasurement());
 
-        meter.tick(nowNs + HeapMeter.DOUBT_NS);
+        meter.tick(nowNs + HeapMeter.UNCONFIRMED_NS);
         assertTrue(memory.isHeapFull());
         assertFalse(memory.awaitsMeasurement());
     }

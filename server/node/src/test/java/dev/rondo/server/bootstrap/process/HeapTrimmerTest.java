@@ -3,7 +3,7 @@ package dev.rondo.server.bootstrap.process;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import org.junit.jupiter.api.Test;
 
 class HeapTrimmerTest {
@@ -23,7 +23,7 @@ class HeapTrimmerTest {
         }
     }
 
-    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
+    private final NodeMemory memory = new NodeMemory(NodeRuntime.system());
     private long trimNs;
     private long trimEndsAtNs;
     private final HeapTrimmer trimmer = new HeapTrimmer(new FakeHeap(), memory, 0);

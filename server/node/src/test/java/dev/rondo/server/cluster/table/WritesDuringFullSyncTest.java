@@ -10,7 +10,7 @@ import dev.rondo.membership.placement.table.SlotMap;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.fullsync.SyncStats;
 import dev.rondo.server.replication.large.LargeValues;
@@ -162,7 +162,7 @@ class WritesDuringFullSyncTest {
     void aSlotThatWouldPassTheWatermarkIsRefusedUntilItFits() {
         write("SET large " + LARGE);
         long bytes = primary.keyspace.slot(SLOT).bytes();
-        MemoryUse memory = replica.keyspace.memory();
+        NodeMemory memory = replica.keyspace.memory();
         MemoryReporter reporter =
                 new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs(), () -> Long.MAX_VALUE);
         memory.heapBytes(bytes + 100);
@@ -199,7 +199,7 @@ class WritesDuringFullSyncTest {
         beginFullSync();
         finishCopy(steps -> {});
         publish(3, List.of(primary.id()));
-        MemoryUse memory = replica.keyspace.memory();
+        NodeMemory memory = replica.keyspace.memory();
         replica.roles.requestMissing();
         assertTrue(memory.dataBytes() > 0);
 

@@ -9,7 +9,7 @@ import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SnapshotBudget;
@@ -123,7 +123,7 @@ class KeyspaceSnapshotTest {
 
         FullCache(int valueBytes) {
             this.valueBytes = valueBytes;
-            MemoryUse memory = databases.memory();
+            NodeMemory memory = databases.memory();
             while (memory.storedBytes() < BYTES) {
                 add(keys++);
             }

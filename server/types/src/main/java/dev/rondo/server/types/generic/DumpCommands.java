@@ -143,9 +143,9 @@ final class DumpCommands {
         EvictionRules rules = call.databases().memory().rules();
         boolean countsUses = rules.policy().countsUses();
         if (countsUses && options.frequency >= 0) {
-            entry.useMark(rules.markOfFrequency((int) options.frequency, call.nowMs()));
+            entry.lruField(rules.fieldOfFrequency((int) options.frequency, call.nowMs()));
         } else if (!countsUses && options.idleSeconds > 0) {
-            entry.useMark(LruLfuClock.ofTime(call.nowMs()) - (int) Math.min(options.idleSeconds, Integer.MAX_VALUE));
+            entry.lruField(LruLfuClock.ofTime(call.nowMs()) - (int) Math.min(options.idleSeconds, Integer.MAX_VALUE));
         }
     }
 

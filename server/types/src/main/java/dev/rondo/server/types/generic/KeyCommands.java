@@ -161,7 +161,7 @@ final class KeyCommands {
             call.remove(target, to);
             call.remove(call.slotOf(from), from);
             Entry renamed = call.put(target, to, value, source.expireAtMs());
-            renamed.useMark(source.useMark());
+            renamed.lruField(source.lruField());
             call.event(EventClass.GENERIC, "rename_from", from);
             call.event(EventClass.GENERIC, "rename_to", to);
             call.overwritten(target, renamed, former);
@@ -233,7 +233,7 @@ final class KeyCommands {
         Object value = valueToMove(source);
         call.remove(call.slotOf(key), key);
         Entry moved = call.inDatabase(database, () -> call.put(target, key, value, source.expireAtMs()));
-        moved.useMark(source.useMark());
+        moved.lruField(source.lruField());
         call.event(EventClass.GENERIC, "move_from", key);
         call.event(EventClass.GENERIC, "move_to", target, moved);
         call.propagate(call.slotOf(key), call.arguments());

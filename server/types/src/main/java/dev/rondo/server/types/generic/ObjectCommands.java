@@ -96,7 +96,7 @@ final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is not selected, access frequency not tracked." + AFTER_A_SWITCH);
         }
-        call.reply().integer(rules.frequency(entry.useMark(), call.nowMs()));
+        call.reply().integer(rules.frequency(entry.lruField(), call.nowMs()));
     }
 
     private static void idleTime(Call call) {
@@ -109,7 +109,7 @@ final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is selected, idle time not tracked." + AFTER_A_SWITCH);
         }
-        call.reply().integer(LruLfuClock.idleSeconds(entry.useMark(), call.nowMs()));
+        call.reply().integer(LruLfuClock.idleSeconds(entry.lruField(), call.nowMs()));
     }
 
     /** Keys share no values. */

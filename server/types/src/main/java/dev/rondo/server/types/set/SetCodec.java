@@ -7,7 +7,7 @@ import dev.rondo.server.datatype.ValueCodec;
 import dev.rondo.server.encoding.IntSet;
 import dev.rondo.server.encoding.Limits;
 import dev.rondo.server.encoding.Listpack;
-import dev.rondo.server.rdb.Duplicates;
+import dev.rondo.server.rdb.ListpackDuplicates;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.RdbWriter;
@@ -89,7 +89,7 @@ final class SetCodec implements ValueCodec<SetValue> {
     }
 
     private static SetValue fromListpack(Listpack pack) throws RdbFormatException {
-        if (Duplicates.occurIn(pack, 1)) {
+        if (ListpackDuplicates.occurIn(pack, 1)) {
             throw repeated();
         }
         return new SetValue(pack);

@@ -2,7 +2,7 @@ package dev.rondo.server.cluster.raft.checkpoint;
 
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import java.util.Arrays;
 import java.util.BitSet;
 
@@ -44,7 +44,7 @@ final class DeletedData {
 
     /** A measurement reads all slots, so it waits until the changes matter. */
     private void measureIfChanged() {
-        MemoryUse memory = keyspace.memory();
+        NodeMemory memory = keyspace.memory();
         long changedBytes = Math.abs(memory.dataBytes() - seenDataBytes) + Math.abs(memory.logBytes() - seenLogBytes);
         if (changedBytes > maxBytes / SlotGroups.GROUPS || changedBytes > 0 && ++skipped > MAX_SKIPPED) {
             skipped = 0;

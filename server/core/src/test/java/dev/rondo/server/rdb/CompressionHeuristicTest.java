@@ -5,37 +5,37 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class CompressionOddsTest {
+class CompressionHeuristicTest {
     private final RdbWriter writer = new RdbWriter();
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
     void compressionPausesAfterManyRandomStringsAndResumesWithTheNextSample() {
-        writeRandom(CompressionOdds.MAX_FAILURES + 3 * CompressionOdds.SAMPLE_INTERVAL, 100);
+        writeRandom(CompressionHeuristic.MAX_FAILURES + 3 * CompressionHeuristic.SAMPLE_INTERVAL, 100);
 
-        assertEquals(CompressionOdds.SAMPLE_INTERVAL - 1, uncompressedOfZeros(1000, 100));
+        assertEquals(CompressionHeuristic.SAMPLE_INTERVAL - 1, uncompressedOfZeros(1000, 100));
     }
 
     @Test
     void rareSuccessesKeepCompressionOn() {
         for (int i = 0; i < 10; i++) {
-            writeRandom(CompressionOdds.MAX_FAILURES - 1, 100);
+            writeRandom(CompressionHeuristic.MAX_FAILURES - 1, 100);
             assertEquals(0, uncompressedOfZeros(1, 100));
         }
     }
 
     @Test
     void otherLengthsAreNotAffected() {
-        writeRandom(CompressionOdds.MAX_FAILURES, 36);
+        writeRandom(CompressionHeuristic.MAX_FAILURES, 36);
 
         assertEquals(0, uncompressedOfZeros(10, 100));
     }
 
     @Test
     void longStringsAreAlwaysTried() {
-        writeRandom(CompressionOdds.MAX_FAILURES, CompressionOdds.MAX_BYTES + 1);
+        writeRandom(CompressionHeuristic.MAX_FAILURES, CompressionHeuristic.MAX_BYTES + 1);
 
-        assertEquals(0, uncompressedOfZeros(10, CompressionOdds.MAX_BYTES + 1));
+        assertEquals(0, uncompressedOfZeros(10, CompressionHeuristic.MAX_BYTES + 1));
     }
 
     private void writeRandom(int count, int length) {

@@ -1,19 +1,19 @@
 package dev.rondo.server.keyspace;
 
 /**
- * The use mark of a key under {@code allkeys-s3fifo}. Pure functions. From the highest bit down, it has:
+ * The LRU field of a key under {@code allkeys-s3fifo}. Pure functions. From the highest bit down, it has:
  *
  * <ul>
- *   <li>a tag of 3 bits, which makes the mark a time long ago for {@link LruLfuClock};
+ *   <li>a tag of 3 bits, which makes the field a time long ago for {@link LruLfuClock};
  *   <li>1 bit for the queue;
  *   <li>2 bits for the uses;
  *   <li>26 bits for the time at which the key entered its queue. They repeat after 12 days.
  * </ul>
  *
- * <p>A mark without the tag comes from another policy or a full sync. It means an unused key that is the oldest of the
+ * <p>A field without the tag comes from another policy or a full sync. It means an unused key that is the oldest of the
  * small queue.
  */
-public final class S3FifoMark {
+public final class S3FifoField {
     private static final int TIME_BITS = 26;
     private static final int TIME_MASK = (1 << TIME_BITS) - 1;
     private static final int MAX_USES = 3;
@@ -23,42 +23,42 @@ public final class S3FifoMark {
     /** Another thread can have read the clock later. Its keys must not seem 12 days old. */
     private static final long MAX_AHEAD_MS = 60_000;
 
-    private S3FifoMark() {}
+    private S3FifoField() {}
 
-    /** The mark of a key that enters the small queue now. */
+    /** The field of a key that enters the small queue now. */
     static int inSmall(int uses, long nowMs) {
         return TAG | Math.min(uses, MAX_USES) << TIME_BITS | ticks(nowMs);
     }
 
-    /** The mark of a key that enters the main queue now. */
+    /** The field of a key that enters the main queue now. */
     public static int inMain(int uses, long nowMs) {
         return MAIN | inSmall(uses, nowMs);
     }
 
-    /** The mark after one more use. The key keeps its place. */
-    static int used(int mark, long nowMs) {
-        if (!hasTag(mark)) {
+    /** The field after one more use. The key keeps its place. */
+    static int used(int field, long nowMs) {
+        if (!hasTag(field)) {
             return inSmall(1, nowMs);
         }
-        return uses(mark) == MAX_USES ? mark : mark + (1 << TIME_BITS);
+        return uses(field) == MAX_USES ? field : field + (1 << TIME_BITS);
     }
 
-    public static boolean isInMain(int mark) {
-        return hasTag(mark) && (mark & MAIN) != 0;
+    public static boolean isInMain(int field) {
+        return hasTag(field) && (field & MAIN) != 0;
     }
 
     /** From 0 to 3. */
-    public static int uses(int mark) {
-        return hasTag(mark) ? mark >>> TIME_BITS & MAX_USES : 0;
+    public static int uses(int field) {
+        return hasTag(field) ? field >>> TIME_BITS & MAX_USES : 0;
     }
 
     /** The place in the queue. An older key has a lower one. Not negative. */
-    static int position(int mark, long nowMs) {
-        return hasTag(mark) ? mark - ticks(nowMs + MAX_AHEAD_MS) & TIME_MASK : 0;
+    static int position(int field, long nowMs) {
+        return hasTag(field) ? field - ticks(nowMs + MAX_AHEAD_MS) & TIME_MASK : 0;
     }
 
-    private static boolean hasTag(int mark) {
-        return (mark & -TAG) == TAG;
+    private static boolean hasTag(int field) {
+        return (field & -TAG) == TAG;
     }
 
     private static int ticks(long nowMs) {

@@ -8,13 +8,13 @@ import dev.rondo.server.resp.Ascii;
  * Finds duplicate elements in a listpack. Loading an RDB file checks millions of small listpacks, and hardly any has a
  * duplicate. So cheap fingerprints rule duplicates out first. Pure functions.
  */
-public final class Duplicates {
+public final class ListpackDuplicates {
     /** An attacker can choose fingerprints that take quadratic time. So longer listpacks get only the exact check. */
     private static final int MAX_FINGERPRINTS = 512;
 
     static final long MULTIPLIER = 0x9e3779b97f4a7c15L; // 2^64 divided by the golden ratio
 
-    private Duplicates() {}
+    private ListpackDuplicates() {}
 
     /** Whether an element occurs twice. Compares the first element and every {@code step}th one after it. */
     public static boolean occurIn(Listpack pack, int step) {

@@ -8,18 +8,18 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * What this node must evict as a primary for the owners of its slots, itself included. An evicted key frees memory on
- * all owners of its slot, so it counts for the debts to all of them. Thread-safe.
+ * all owners of its slot, so it counts for the requests of all of them. Thread-safe.
  */
-public final class EvictionDebts {
+public final class EvictionRequests {
     /** The account of one owner. Both numbers are totals, so a request that arrives twice does no harm. */
-    public final class Debt {
+    public final class Account {
         /** Begins at or above the total of each earlier account. So a late request for that one asks for no more. */
         private final AtomicLong evictedBytes = new AtomicLong(totalEvictedBytes());
 
         private volatile long requestedBytes;
         private volatile BitSet slots = new BitSet();
 
-        private Debt() {}
+        private Account() {}
 
         /** Grows with each eviction from the owner's slots. */
         public long evictedBytes() {
@@ -42,22 +42,22 @@ public final class EvictionDebts {
     }
 
     private final LongAdder totalEvictedBytes = new LongAdder();
-    private volatile List<Debt> debts = List.of();
+    private volatile List<Account> accounts = List.of();
     private volatile boolean isAnyOpen; // written under the monitor of this
 
     /** Creates an account. It counts once it was passed to {@link #replaceAll}. */
-    public Debt newDebt() {
-        return new Debt();
+    public Account newAccount() {
+        return new Account();
     }
 
     /** Sets the accounts of all present owners. */
-    public void replaceAll(Collection<Debt> present) {
-        debts = List.copyOf(present);
+    public void replaceAll(Collection<Account> present) {
+        accounts = List.copyOf(present);
         refresh();
     }
 
     private synchronized void refresh() {
-        isAnyOpen = debts.stream().anyMatch(Debt::isOpen);
+        isAnyOpen = accounts.stream().anyMatch(Account::isOpen);
     }
 
     /** Whether some owner waits for evictions. Every request asks this. */
@@ -65,11 +65,11 @@ public final class EvictionDebts {
         return isAnyOpen;
     }
 
-    /** What is left of the smallest open debt; 0 if none is open. */
+    /** What is left of the smallest open request; 0 if none is open. */
     public long leastOpenBytes() {
         long leastBytes = 0;
-        for (Debt debt : debts) {
-            long openBytes = debt.requestedBytes - debt.evictedBytes();
+        for (Account account : accounts) {
+            long openBytes = account.requestedBytes - account.evictedBytes();
             if (openBytes > 0 && (leastBytes == 0 || openBytes < leastBytes)) {
                 leastBytes = openBytes;
             }
@@ -79,8 +79,8 @@ public final class EvictionDebts {
 
     /** Whether an owner of this slot waits for evictions. */
     public boolean isOpenFor(int slot) {
-        for (Debt debt : debts) {
-            if (debt.isOpen() && debt.slots.get(slot)) {
+        for (Account account : accounts) {
+            if (account.isOpen() && account.slots.get(slot)) {
                 return true;
             }
         }
@@ -90,10 +90,10 @@ public final class EvictionDebts {
     /** Must be called after each eviction. */
     public void evicted(Slot slot, long bytes) {
         totalEvictedBytes.add(bytes);
-        for (Debt debt : debts) {
-            if (debt.slots.get(slot.index())) {
-                long surplusBytes = debt.evictedBytes.addAndGet(bytes) - debt.requestedBytes;
-                if (surplusBytes >= 0 && surplusBytes < bytes) { // this eviction has paid the debt
+        for (Account account : accounts) {
+            if (account.slots.get(slot.index())) {
+                long surplusBytes = account.evictedBytes.addAndGet(bytes) - account.requestedBytes;
+                if (surplusBytes >= 0 && surplusBytes < bytes) { // this eviction has fulfilled the request
                     refresh();
                 }
             }

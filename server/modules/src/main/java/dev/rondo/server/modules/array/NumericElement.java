@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param special what a {@link LongDouble} can't be: an infinity, NaN or minus zero. It is 0 for any other number
  */
-record Numeral(LongDouble finite, double special) {
+record NumericElement(LongDouble finite, double special) {
     private static final LongDouble MIN_LONG = LongDouble.ofLong(Long.MIN_VALUE);
     private static final LongDouble MAX_LONG = LongDouble.ofLong(Long.MAX_VALUE);
     private static final Pattern FRACTION = Pattern.compile("-?\\d++\\.\\d++");
@@ -25,12 +25,12 @@ record Numeral(LongDouble finite, double special) {
     private static final int MIN_PLAIN_EXPONENT = -4;
 
     /** Returns null if the element is not a number. */
-    static @Nullable Numeral parse(byte[] element) {
+    static @Nullable NumericElement parse(byte[] element) {
         if (Ascii.isLong(element)) {
-            return new Numeral(LongDouble.ofLong(Ascii.toLong(element)), 0);
+            return new NumericElement(LongDouble.ofLong(Ascii.toLong(element)), 0);
         }
         if (LongDouble.isInfinity(element)) {
-            return new Numeral(ZERO, element[0] == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
+            return new NumericElement(ZERO, element[0] == '-' ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
         }
         LongDouble number = LongDouble.parse(element);
         if (number == null) {
@@ -40,7 +40,7 @@ record Numeral(LongDouble finite, double special) {
         if (FRACTION.matcher(text).matches() && text.equals(textOfStored(Double.parseDouble(text)))) {
             number = LongDouble.ofDouble(Double.parseDouble(text));
         }
-        return new Numeral(number, element[0] == '-' && number.compareWith(ZERO) == 0 ? -0.0 : 0);
+        return new NumericElement(number, element[0] == '-' && number.compareWith(ZERO) == 0 ? -0.0 : 0);
     }
 
     /**
@@ -57,15 +57,15 @@ record Numeral(LongDouble finite, double special) {
         return Double.isNaN(number) ? "nan" : ScoreText.text(number);
     }
 
-    Numeral plus(Numeral other) {
+    NumericElement plus(NumericElement other) {
         double both = special + other.special;
         LongDouble sum = Double.isFinite(both) ? finite.plus(other.finite) : ZERO;
         return sum == null
-                ? new Numeral(ZERO, finite.compareWith(ZERO) * Double.POSITIVE_INFINITY)
-                : new Numeral(sum, both);
+                ? new NumericElement(ZERO, finite.compareWith(ZERO) * Double.POSITIVE_INFINITY)
+                : new NumericElement(sum, both);
     }
 
-    boolean isBelow(Numeral other) {
+    boolean isBelow(NumericElement other) {
         return special == other.special ? finite.isLessThan(other.finite) : special < other.special;
     }
 

@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class DuplicatesTest {
+class ListpackDuplicatesTest {
     @Test
     void theAnswerIsThatOfASet() {
         Random random = new Random(1);
@@ -27,19 +27,19 @@ class DuplicatesTest {
                 pack.append(Ascii.bytes(element));
                 isRepeated |= i % step == 0 && !seen.add(element);
             }
-            assertEquals(isRepeated, Duplicates.occurIn(pack, step), count + " elements");
+            assertEquals(isRepeated, ListpackDuplicates.occurIn(pack, step), count + " elements");
         }
     }
 
     @Test
     void anIntegerEqualsItsDigits() {
         byte[] sevenTwice = HexFormat.of().parseHex("0c0000000200" + "0701" + "813702" + "ff");
-        assertTrue(Duplicates.occurIn(Objects.requireNonNull(Listpack.of(sevenTwice)), 1));
+        assertTrue(ListpackDuplicates.occurIn(Objects.requireNonNull(Listpack.of(sevenTwice)), 1));
     }
 
     @Test
     void equalFingerprintsAloneAreNoDuplicate() {
-        byte[] sumOfTheEmptyString = Ascii.decimal(Duplicates.MULTIPLIER);
-        assertFalse(Duplicates.occurIn(Listpack.ofElements(new byte[][] {{}, sumOfTheEmptyString}), 1));
+        byte[] sumOfTheEmptyString = Ascii.decimal(ListpackDuplicates.MULTIPLIER);
+        assertFalse(ListpackDuplicates.occurIn(Listpack.ofElements(new byte[][] {{}, sumOfTheEmptyString}), 1));
     }
 }

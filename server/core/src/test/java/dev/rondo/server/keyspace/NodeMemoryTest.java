@@ -12,10 +12,10 @@ import dev.rondo.server.resp.Ascii;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-class MemoryUseTest {
+class NodeMemoryTest {
     private final Databases databases =
             new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
-    private final MemoryUse memory = databases.memory();
+    private final NodeMemory memory = databases.memory();
     private final Slot slot = Locked.lock(databases.get(0)).slot(3);
 
     private static EvictionRules limit(long bytes) {

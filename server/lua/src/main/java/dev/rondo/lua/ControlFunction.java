@@ -1,7 +1,7 @@
 package dev.rondo.lua;
 
 /** Functions that change which code runs next. The machine implements them itself. */
-enum Control {
+enum ControlFunction {
     PCALL,
     XPCALL,
     RESUME,

@@ -6,7 +6,7 @@ package dev.rondo.server.rdb;
  * are tried, until one succeeds. There is one counter for each power of two of the length, which mostly tells keys from
  * values. Used by one thread at a time.
  */
-final class CompressionOdds {
+final class CompressionHeuristic {
     /** Longer strings are always tried. They have more to gain. */
     static final int MAX_BYTES = 1023;
 

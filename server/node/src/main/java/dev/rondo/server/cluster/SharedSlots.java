@@ -10,8 +10,8 @@ import java.util.BitSet;
  * The slots that one primary shares with one owner, as one of the two nodes sees them. One thread fills it. After that
  * it does not change.
  */
-final class Portion {
-    static final Portion NONE = new Portion();
+final class SharedSlots {
+    static final SharedSlots NONE = new SharedSlots();
 
     private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
 
@@ -30,7 +30,7 @@ final class Portion {
     void add(Keyspace keyspace, SlotTable.Range range) {
         EvictionPolicy policy = keyspace.memory().rules().policy();
         slots.set(range.first(), range.last() + 1);
-        KeyCounts counts = keyspace.tally();
+        KeyCounts counts = keyspace.keyCounts();
         for (int index = range.first(); index <= range.last(); index++) {
             if (counts.isComplete(index)) {
                 completeSlots++;

@@ -26,12 +26,12 @@ import java.util.random.RandomGenerator;
  *       them.
  * </ul>
  */
-public final class MemoryUse implements MemoryBudget {
+public final class NodeMemory implements MemoryBudget {
     /** Who evicts when this node is above its limit. */
     public enum Evictors {
         /** This node has no replicas. It evicts at once. */
         ALONE,
-        /** This node has replicas, but their primaries can't evict. It evicts what its {@link EvictionDebts} say. */
+        /** This node has replicas, but their primaries can't evict. It evicts what its {@link EvictionRequests} say. */
         ONLY_THIS_NODE,
         /** The primaries of its replicas evict their shares too. */
         ALL_PRIMARIES
@@ -58,8 +58,8 @@ public final class MemoryUse implements MemoryBudget {
     private final Slabs slabs = new Slabs();
     private final LazyFree lazyFree;
     private final GhostQueue ghosts = new GhostQueue();
-    private final AtomicInteger handAngle = new AtomicInteger();
-    private final EvictionDebts debts = new EvictionDebts();
+    private final AtomicInteger cursorPosition = new AtomicInteger();
+    private final EvictionRequests requests = new EvictionRequests();
     private final ChunkPool chunks = new ChunkPool();
     private final QuarantineCount quarantined = new QuarantineCount();
     private final StoredChunks storedChunks = new StoredChunks();
@@ -93,7 +93,7 @@ public final class MemoryUse implements MemoryBudget {
     private volatile long exceededSinceNs; // 0 while within the limit; written under the monitor of this
     private long exceededNs; // guarded by this
 
-    public MemoryUse(NodeRuntime runtime) {
+    public NodeMemory(NodeRuntime runtime) {
         this.runtime = runtime;
         this.lazyFree = new LazyFree(runtime, slabs);
         this.snapshotBudget = new SnapshotBudget(this, runtime::nanoTime);
@@ -146,28 +146,30 @@ public final class MemoryUse implements MemoryBudget {
         return (onlyExpiring ? expiringBytes.sum() : servedBytes()) > 0;
     }
 
-    /** Sets the use mark of a new key. */
+    /** Sets the LRU field of a new key. */
     public void added(Entry entry, long nowMs) {
         if (rules.isS3Fifo()) {
-            entry.useMark(ghosts.contains(entry.hash()) ? S3FifoMark.inMain(0, nowMs) : S3FifoMark.inSmall(0, nowMs));
+            entry.lruField(
+                    ghosts.contains(entry.hash()) ? S3FifoField.inMain(0, nowMs) : S3FifoField.inSmall(0, nowMs));
         } else {
-            entry.useMark(LruLfuClock.ofNew(nowMs, rules));
+            entry.lruField(LruLfuClock.ofNew(nowMs, rules));
         }
     }
 
-    /** Updates the use mark of a key that is used now. */
+    /** Updates the LRU field of a key that is used now. */
     public void used(Entry entry, long nowMs, RandomGenerator random) {
         if (rules.policy().ignoresReads()) {
             return;
         }
-        int mark = entry.useMark();
-        entry.useMark(rules.isS3Fifo() ? S3FifoMark.used(mark, nowMs) : LruLfuClock.used(mark, nowMs, rules, random));
+        int field = entry.lruField();
+        entry.lruField(
+                rules.isS3Fifo() ? S3FifoField.used(field, nowMs) : LruLfuClock.used(field, nowMs, rules, random));
     }
 
-    /** Updates the use mark of a key that has changed now. */
+    /** Updates the LRU field of a key that has changed now. */
     public void modified(Entry entry, long nowMs) {
         if (rules.policy().ignoresReads()) {
-            entry.useMark(LruLfuClock.ofTime(nowMs));
+            entry.lruField(LruLfuClock.ofTime(nowMs));
         }
     }
 
@@ -176,9 +178,9 @@ public final class MemoryUse implements MemoryBudget {
         return ghosts;
     }
 
-    /** Turns the hand that all evictors share, and returns its angle before. A whole turn is 2^32. */
-    public int turnHand(int angle) {
-        return handAngle.getAndAdd(angle);
+    /** Advances the cursor that all evictors share, and returns its old position. A whole pass is 2^32. */
+    public int advanceCursor(int length) {
+        return cursorPosition.getAndAdd(length);
     }
 
     /** Sets the source for the memory of clients and of the scripts that they run. */
@@ -349,8 +351,8 @@ public final class MemoryUse implements MemoryBudget {
     }
 
     /** What this node must evict for the owners of its slots. */
-    public EvictionDebts debts() {
-        return debts;
+    public EvictionRequests requests() {
+        return requests;
     }
 
     public void evictors(Evictors who) {
@@ -509,8 +511,8 @@ public final class MemoryUse implements MemoryBudget {
     }
 
     /**
-     * Whether a request must evict or may be refused, apart from debts. Every request asks this, and a cache is always
-     * at its limit. So a large cache goes by the estimates, and evicts after each step of them.
+     * Whether a request must evict or may be refused, apart from the requests of other owners. Every request asks this,
+     * and a cache is always at its limit. So a large cache goes by the estimates, and evicts after each step of them.
      */
     public boolean needsRoom() {
         if (!rules.policy().evicts()) {

@@ -17,7 +17,8 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.keyspace.MemoryPolicy;
+import dev.rondo.server.keyspace.MemoryReservations;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StringEditing;
@@ -102,7 +103,7 @@ public final class Call extends Invocation {
         this.commitPath = commitPath;
         this.events = events;
         this.changes = new Changes(cluster);
-        NodeMemory memory = databases.memory();
+        MemoryReservations memory = databases.memory().reservations();
         this.growth = new MemoryReservation(memory::tryReserveGrowth, memory::releaseGrowth);
         this.working = new MemoryReservation(memory::tryReserve, memory::release);
     }
@@ -227,9 +228,7 @@ public final class Call extends Invocation {
 
     /** Rejects the command if one value would exceed the node's limit. A cache would evict all its keys for it. */
     public void requireFit(long valueBytes) {
-        if (valueBytes > MemoryBudget.UNRESERVED_BYTES
-                && !mustObey()
-                && valueBytes > databases().memory().nominalLimitBytes()) {
+        if (!mustObey() && !databases().memory().policy().mayStoreValue(valueBytes)) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }
@@ -268,7 +267,7 @@ public final class Call extends Invocation {
         if (bytes <= MemoryBudget.UNRESERVED_BYTES || mustObey()) {
             return;
         }
-        if (2 * bytes > databases().memory().clientLimitBytes()) { // the request itself may not be measured yet
+        if (!databases().memory().policy().mayCopy(bytes)) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
         working.add(bytes);
@@ -299,10 +298,9 @@ public final class Call extends Invocation {
             return;
         }
         requireEffectRoom(0, 0);
-        NodeMemory memory = databases().memory();
+        MemoryPolicy memory = databases().memory().policy();
         // The effects of a script stay on the heap until it ends, and are then encoded.
-        boolean hasTooManyEffects =
-                scriptEffectBytes > MemoryBudget.UNRESERVED_BYTES && 2 * scriptEffectBytes > memory.clientLimitBytes();
+        boolean hasTooManyEffects = !memory.mayCopy(scriptEffectBytes);
         if (hasTooManyEffects || spec().is(Flag.DENYOOM) && !memory.mayGrowBy(Effects.sizeBytes(arguments()))) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
@@ -563,7 +561,7 @@ public final class Call extends Invocation {
 
     /** Marks the key as used, even if the client has requested CLIENT NO-TOUCH. */
     public void touch(Entry entry) {
-        databases().memory().used(entry, nowMs(), random());
+        databases().memory().eviction().used(entry, nowMs(), random());
     }
 
     /**
@@ -647,7 +645,9 @@ public final class Call extends Invocation {
         Slot home = slotOf(key);
         if (present == null) {
             return add(
-                    home, key, StringValue.padded(old, minLength, home.memory().chunks()));
+                    home,
+                    key,
+                    StringValue.padded(old, minLength, home.memory().allocator().chunks()));
         }
         StringEditing.prepare(home, present, minLength);
         return present;
@@ -739,7 +739,7 @@ public final class Call extends Invocation {
     private Entry add(Slot home, byte[] key, Object value) {
         byte[] stored = stored(key);
         Entry entry = home.add(stored, hashOf(stored), value);
-        databases().memory().added(entry, nowMs());
+        databases().memory().eviction().added(entry, nowMs());
         event(EventClass.NEW, "new", home, key);
         return entry;
     }
@@ -818,7 +818,7 @@ public final class Call extends Invocation {
         Slot home = slotOf(entry);
         home.changed(entry);
         home.setVersion(entry, stamp(home));
-        databases().memory().modified(entry, nowMs());
+        databases().memory().eviction().modified(entry, nowMs());
         home.listeners().touchedQuietly(entry.key());
         dirty = true;
     }
@@ -860,7 +860,7 @@ public final class Call extends Invocation {
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
     private void written(Slot home, Entry entry) {
         home.setVersion(entry, stamp(home));
-        databases().memory().modified(entry, nowMs());
+        databases().memory().eviction().modified(entry, nowMs());
         home.listeners().touched(entry, callerOrNull());
         dirty = true;
         reclaimLater(home);

@@ -78,7 +78,7 @@ final class EffectBudget {
         long uncheckedBytes = call.isInScript() ? totalBytes : announcedBytes == 0 ? 0 : usedBytes + announcedBytes;
         if (uncheckedBytes > MemoryBudget.UNRESERVED_BYTES
                 && !call.mustObey()
-                && totalBytes > call.databases().memory().maxEffectBytes()) {
+                && !call.databases().memory().policy().mayCommit(totalBytes)) {
             call.stats().oversizedWrites++;
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }

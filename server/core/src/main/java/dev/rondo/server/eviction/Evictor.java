@@ -8,6 +8,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.EvictionRequests;
 import dev.rondo.server.keyspace.EvictionRules;
+import dev.rondo.server.keyspace.MemoryPolicy;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.ReplyWriter;
@@ -48,14 +49,10 @@ public final class Evictor {
     /** The same in bytes, because other threads may be evicting the same excess. */
     private static final int BYTES_PER_STEP = 16 << 10;
 
-    /** A write evicts this many times its size, so that a node that is too full gets emptier. */
-    private static final int PACE = 2;
-    /** About what a new key takes besides its name and value. */
-    private static final int KEY_OVERHEAD_BYTES = 64;
-
     private final NodeRuntime runtime;
     private final Databases databases;
     private final NodeMemory memory;
+    private final MemoryPolicy memoryPolicy;
     private final EvictionRequests requests;
     private final BooleanSupplier mayEvict;
     private final Clock clock;
@@ -81,13 +78,14 @@ public final class Evictor {
         this.mayEvict = mayEvict;
         databases = call.databases();
         memory = databases.memory();
-        requests = memory.requests();
+        memoryPolicy = memory.policy();
+        requests = memory.eviction().requests();
         sample = new Sample(databases, call.random());
     }
 
     /** Whether room must be made before a request. */
     public boolean isNecessary() {
-        return memory.needsRoom() || requests.isAnyOpen();
+        return memoryPolicy.needsRoom() || requests.isAnyOpen();
     }
 
     /**
@@ -95,22 +93,18 @@ public final class Evictor {
      * is too short if large values replace small ones.
      */
     public void keepPace(long writtenBytes) {
-        boolean isTooFull = ownExcessBytes() > 0;
+        boolean isTooFull = memoryPolicy.excessBytes() > 0;
         if (!(isTooFull || requests.isAnyOpen()) || !mayEvict.getAsBoolean()) {
             return;
         }
-        aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
+        aheadBytes -= memoryPolicy.bytesToEvictForWrite(writtenBytes);
         long targetBytes = evictedBytes - aheadBytes;
         evict(
-                () -> Math.min(targetBytes - evictedBytes, isTooFull ? ownExcessBytes() : requests.leastOpenBytes()),
+                () -> Math.min(
+                        targetBytes - evictedBytes, isTooFull ? memoryPolicy.excessBytes() : requests.leastOpenBytes()),
                 isTooFull ? any -> true : requests::isOpenFor,
                 MAX_NS);
         aheadBytes = Math.max(0, evictedBytes - targetBytes);
-    }
-
-    /** What this node evicts without waiting for the requests of owners, which can come late. */
-    private long ownExcessBytes() {
-        return memory.bytesAbove(memory.evictsAlone() ? memory.limitBytes() : memory.toleratedBytes());
     }
 
     /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
@@ -130,17 +124,17 @@ public final class Evictor {
      */
     public boolean makeRoom(long budgetNs) {
         if (!mayEvict.getAsBoolean()) {
-            memory.exceeds(false);
+            memory.eviction().exceeds(false);
             return true;
         }
-        if (memory.evictsAlone() && memory.isOver()) {
-            evict(this::ownExcessBytes, any -> true, budgetNs);
+        if (memoryPolicy.mustEvictAlone()) {
+            evict(memoryPolicy::excessBytes, any -> true, budgetNs);
         } else {
             evict(requests::leastOpenBytes, requests::isOpenFor, budgetNs);
         }
-        boolean isOver = memory.isOver();
-        memory.exceeds(isOver);
-        return !isOver || !memory.isFull();
+        boolean isOver = memoryPolicy.isOverLimit();
+        memory.eviction().exceeds(isOver);
+        return !isOver || !memoryPolicy.isFull();
     }
 
     static long budgetNs(int tenacity) {
@@ -193,7 +187,7 @@ public final class Evictor {
     /** Takes a new sample. Returns false if the node has no key that the policy evicts. */
     private boolean chooseVictims(IntPredicate from) {
         EvictionPolicy policy = rules.policy();
-        if (!memory.hasKeys(policy.isVolatileOnly())) {
+        if (!memoryPolicy.mayEvict()) {
             return false;
         }
         sample.renew(policy.isVolatileOnly(), from, nowMs);
@@ -202,7 +196,7 @@ public final class Evictor {
         if (expired > 0) {
             victims = RankedVictims.firstToExpire(sample, expired);
         } else if (policy == EvictionPolicy.ALLKEYS_S3FIFO) {
-            victims = new S3FifoVictims(sample, memory.ghosts(), rules, nowMs);
+            victims = new S3FifoVictims(sample, memory.eviction().ghosts(), rules, nowMs);
         } else {
             victims = RankedVictims.byPolicy(sample, rules, nowMs);
         }

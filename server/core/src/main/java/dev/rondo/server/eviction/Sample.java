@@ -3,7 +3,9 @@ package dev.rondo.server.eviction;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionRules;
+import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.keyspace.RecordHeaders;
+import dev.rondo.server.keyspace.S3FifoField;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -123,7 +125,19 @@ final class Sample {
 
     /** All keys in the order of a policy. */
     int[] sorted(EvictionRules rules, long nowMs) {
-        return sorted(key -> rules.policy().rank(headers.lruField(key), headers.expireAtMs(key), nowMs, rules));
+        return sorted(key -> rank(key, rules, nowMs));
+    }
+
+    /** Keys with lower ranks are evicted first; with S3-FIFO, they leave their queue first. Not negative. */
+    private long rank(int key, EvictionRules rules, long nowMs) {
+        int field = headers.lruField(key);
+        return switch (rules.policy().order()) {
+            case IDLE, UNMODIFIED -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(field, nowMs);
+            case LEAST_FREQUENT -> LruLfuClock.frequency(field, nowMs, rules.lfuDecayMinutes());
+            case SOON_EXPIRED -> headers.expireAtMs(key);
+            case QUEUED -> S3FifoField.position(field, nowMs);
+            case RANDOM, NONE -> 0;
+        };
     }
 
     /** All keys in the order in which they expire. */

@@ -78,7 +78,7 @@ final class SamplingCursor {
             }
         }
         long length = Math.min(RING_SIZE, RING_SIZE * PARTS_PER_BATCH / Math.max(1, allParts));
-        long start = Integer.toUnsignedLong(databases.memory().advanceCursor((int) length));
+        long start = Integer.toUnsignedLong(databases.memory().eviction().advanceCursor((int) length));
         for (Keyspace keyspace : keyspaces) {
             for (int index = 0; index < KeySlot.SLOTS; index++) {
                 int count = parts(keyspace.keyCounts(), index, onlyVolatile, isWanted);

@@ -64,7 +64,7 @@ public final class Databases {
         Keyspace first = create(0);
         this.existing = List.of(first);
         keyspaces.set(0, first);
-        memory.slabs().moveWith(new RecordMover(memory.slabs(), this::existing));
+        memory.allocator().slabs().moveWith(new RecordMover(memory.allocator().slabs(), this::existing));
     }
 
     /** Lets keys and hash fields expire only at times that the cluster agrees on. */
@@ -190,7 +190,7 @@ public final class Databases {
         return tracking;
     }
 
-    /** The memory accounting of the node. */
+    /** The memory of the node. */
     public NodeMemory memory() {
         return memory;
     }

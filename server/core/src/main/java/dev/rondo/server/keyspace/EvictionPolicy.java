@@ -16,8 +16,8 @@ public enum EvictionPolicy {
     ALLKEYS_S3FIFO(false, Order.QUEUED),
     NOEVICTION(false, Order.NONE);
 
-    /** Which of the evictable keys goes first. */
-    enum Order {
+    /** An order in which keys are evicted. */
+    public enum Order {
         IDLE,
         UNMODIFIED,
         LEAST_FREQUENT,
@@ -60,18 +60,12 @@ public enum EvictionPolicy {
     }
 
     /** Whether entries record when they were last changed, and reads leave no trace. */
-    boolean ignoresReads() {
+    public boolean ignoresReads() {
         return order == Order.UNMODIFIED;
     }
 
-    /** Keys with lower ranks are evicted first; with S3-FIFO, they leave their queue first. Not negative. */
-    public long rank(int lruField, long expireAtMs, long nowMs, EvictionRules rules) {
-        return switch (order) {
-            case IDLE, UNMODIFIED -> Integer.MAX_VALUE - LruLfuClock.idleSeconds(lruField, nowMs);
-            case LEAST_FREQUENT -> LruLfuClock.frequency(lruField, nowMs, rules.lfuDecayMinutes());
-            case SOON_EXPIRED -> expireAtMs;
-            case QUEUED -> S3FifoField.position(lruField, nowMs);
-            case RANDOM, NONE -> 0;
-        };
+    /** Which of the evictable keys goes first. */
+    public Order order() {
+        return order;
     }
 }

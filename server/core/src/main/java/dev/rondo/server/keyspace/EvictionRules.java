@@ -14,17 +14,7 @@ public record EvictionRules(
     /** Redis's defaults: no limit, no eviction. */
     public static final EvictionRules NONE = new EvictionRules(0, EvictionPolicy.NOEVICTION, 5, 10, 10, 1);
 
-    /** The counter in an LRU field, for OBJECT FREQ. The policy must count uses. */
-    public int frequency(int lruField, long nowMs) {
-        return isS3Fifo() ? S3FifoField.uses(lruField) : LruLfuClock.frequency(lruField, nowMs, lfuDecayMinutes);
-    }
-
-    /** The LRU field of a new key with this {@link #frequency}, for RESTORE. */
-    public int fieldOfFrequency(int frequency, long nowMs) {
-        return isS3Fifo() ? S3FifoField.inSmall(frequency, nowMs) : LruLfuClock.ofFrequency(frequency, nowMs);
-    }
-
-    boolean isS3Fifo() {
+    public boolean isS3Fifo() {
         return policy == EvictionPolicy.ALLKEYS_S3FIFO;
     }
 }

@@ -47,7 +47,7 @@ public final class GhostQueue {
         buckets = EMPTY;
     }
 
-    long sizeBytes() {
+    public long sizeBytes() {
         return (long) buckets.length * Long.BYTES;
     }
 

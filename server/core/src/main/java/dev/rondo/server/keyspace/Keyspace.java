@@ -244,7 +244,7 @@ public final class Keyspace {
         return contents.keyCounts.allKeys();
     }
 
-    /** The account of the node. */
+    /** The memory of the node. */
     public NodeMemory memory() {
         return memory;
     }

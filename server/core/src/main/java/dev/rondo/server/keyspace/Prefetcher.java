@@ -50,7 +50,7 @@ public final class Prefetcher {
             }
         }
         loadSlots(keyspace);
-        loadRecords(keyspace.memory().slabs());
+        loadRecords(keyspace.memory().allocator().slabs());
     }
 
     /** The argument that is the first key in most commands; null if there is none, or if it is long. */

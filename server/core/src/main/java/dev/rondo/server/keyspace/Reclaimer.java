@@ -24,7 +24,7 @@ public final class Reclaimer {
 
     public Reclaimer(NodeMemory memory, LongSupplier nanoTime) {
         this.memory = memory;
-        this.compactor = memory.slabs().compactor();
+        this.compactor = memory.allocator().slabs().compactor();
         this.nanoTime = nanoTime;
         this.releasedAtNs = nanoTime.getAsLong();
     }
@@ -32,8 +32,8 @@ public final class Reclaimer {
     /** Works for about this time at most. Must be called several times a second. */
     public void run(long budgetNs) {
         long nowNs = nanoTime.getAsLong();
-        memory.lazyFree().run(budgetNs);
-        if (memory.lazyFree().pendingKeys() == 0) { // flushed records can't move, so they must go first
+        memory.allocator().lazyFree().run(budgetNs);
+        if (memory.allocator().lazyFree().pendingKeys() == 0) { // flushed records can't move, so they must go first
             compact(nowNs + budgetNs);
         }
         if (nowNs - releasedAtNs >= IDLE_NS) {
@@ -56,17 +56,17 @@ public final class Reclaimer {
             attempts--;
         }
         if (isPurging && attempts == 0) {
-            memory.slabs().releaseEmpty();
-            memory.chunks().clear();
-            memory.requestPurge();
+            memory.allocator().slabs().releaseEmpty();
+            memory.allocator().chunks().clear();
+            memory.allocator().requestPurge();
         }
     }
 
     private void releaseIdle() {
-        memory.slabs().releaseIdle();
-        long dataBytes = memory.dataBytes();
+        memory.allocator().slabs().releaseIdle();
+        long dataBytes = memory.usage().dataBytes();
         if (dataBytes == releasedWithBytes) {
-            memory.chunks().clear();
+            memory.allocator().chunks().clear();
         }
         releasedWithBytes = dataBytes;
     }

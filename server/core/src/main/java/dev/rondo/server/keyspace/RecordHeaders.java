@@ -29,7 +29,7 @@ public final class RecordHeaders {
         assert slot.isLockedByMe();
         int first = size;
         slot.records().forEachHandleInPart(part, parts, addHandle);
-        Slabs slabs = slot.memory().slabs();
+        Slabs slabs = slot.memory().allocator().slabs();
         for (int key = first; key < size; key++) {
             byte[] slab = slabs.array(handles[key]);
             int at = Slabs.offset(handles[key]);

@@ -53,7 +53,7 @@ public final class S3FifoField {
     }
 
     /** The place in the queue. An older key has a lower one. Not negative. */
-    static int position(int field, long nowMs) {
+    public static int position(int field, long nowMs) {
         return hasTag(field) ? field - ticks(nowMs + MAX_AHEAD_MS) & TIME_MASK : 0;
     }
 

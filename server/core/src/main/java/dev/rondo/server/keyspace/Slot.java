@@ -59,6 +59,7 @@ public final class Slot extends ReservableLock {
     private AttachedViews views = AttachedViews.NONE;
     private int viewEpoch;
     private final NodeMemory memory;
+    private final Allocator allocator;
     private final SlotIndexes contents;
     private long bytes; // of the entries
     private long changedBytes; // added and removed since the slot was locked
@@ -70,8 +71,9 @@ public final class Slot extends ReservableLock {
         this.database = database;
         this.index = index;
         this.memory = memory;
+        this.allocator = memory.allocator();
         // Objects lie in the order of their creation. Those that each request uses share cache lines with the lock.
-        this.entries = new Records(memory.slabs(), index);
+        this.entries = new Records(allocator.slabs(), index);
         this.position = new SlotPosition(this);
         this.listeners = new SlotListeners(this, tracking, contents.tracked);
         this.expiry = new ExpirySearch();
@@ -126,7 +128,7 @@ public final class Slot extends ReservableLock {
 
     @Override
     void unlocked(long changed) {
-        memory.slabs().keepPace(changed);
+        allocator.slabs().keepPace(changed);
     }
 
     @Override
@@ -194,8 +196,8 @@ public final class Slot extends ReservableLock {
         role = newRole;
         if (isServed() != wasServed) {
             listeners.tellWatchers(key -> true); // only the primary sees every change in time
-            memory.roleChanged(!wasServed, bytes);
-            memory.resizedExpiring(wasServed ? -expiringBytes : expiringBytes);
+            memory.usage().roleChanged(!wasServed, bytes);
+            memory.usage().resizedExpiring(wasServed ? -expiringBytes : expiringBytes);
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
@@ -378,7 +380,7 @@ public final class Slot extends ReservableLock {
         assert isLockedByMe();
         announceMove(value);
         KeyCounts.OfDatabase counts = contents.keyCounts.changing(StoredKey.databaseOf(key)); // it may need memory
-        Entry entry = entries.add(key, hash, StringValue.stored(value, memory.chunks()));
+        Entry entry = entries.add(key, hash, StringValue.stored(value, allocator.chunks()));
         entry.viewEpoch(viewEpoch);
         countKeys(counts, 1);
         contents.keys.add(index);
@@ -402,7 +404,7 @@ public final class Slot extends ReservableLock {
         Object old = entry.unpacked();
         announceMove(value);
         long before = Footprint.accounted(entry);
-        entries.setValue(entry, StringValue.stored(value, memory.chunks()));
+        entries.setValue(entry, StringValue.stored(value, allocator.chunks()));
         noteValue(entry, before);
         views.dropped(entry, old == value ? null : old);
         if (old != value) {
@@ -413,8 +415,8 @@ public final class Slot extends ReservableLock {
 
     private void release(@Nullable Object value) {
         memory.quarantined().count(entries, value, -1);
-        memory.storedChunks().removed(entries, value);
-        StringValue.release(value, memory.chunks());
+        allocator.storedChunks().removed(entries, value);
+        StringValue.release(value, allocator.chunks());
     }
 
     /** Makes a packed string "raw", and fills it with zeros up to a length. Returns false if that can't be packed. */
@@ -472,7 +474,7 @@ public final class Slot extends ReservableLock {
     /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
     private void noteValue(Entry entry, long bytesBefore) {
         long growth = Footprint.account(entry) - bytesBefore;
-        memory.storedChunks().stored(entries, entry.unpacked());
+        allocator.storedChunks().stored(entries, entry.unpacked());
         resized(entry, growth);
         if (expiry.noteParts(entry)) {
             contents.noteExpiry(this);
@@ -481,9 +483,9 @@ public final class Slot extends ReservableLock {
             packLater(entry);
         }
         if (growth > 0) {
-            memory.lazyFree().keepPace(growth);
+            allocator.lazyFree().keepPace(growth);
             if (entry.unpacked() != null && !entry.mayPack()) {
-                memory.freeFlushedFor(growth);
+                allocator.freeFlushedFor(growth);
             }
         }
     }
@@ -526,7 +528,7 @@ public final class Slot extends ReservableLock {
     private void resizedExpiring(long byBytes) {
         expiringBytes += byBytes;
         if (byBytes != 0 && isServed()) {
-            memory.resizedExpiring(byBytes);
+            memory.usage().resizedExpiring(byBytes);
         }
     }
 
@@ -534,7 +536,7 @@ public final class Slot extends ReservableLock {
         if (byBytes != 0) {
             bytes += byBytes;
             contents.keyCounts.noteBytes(this);
-            memory.resized(isServed(), byBytes);
+            memory.usage().resized(isServed(), byBytes);
         }
     }
 
@@ -543,7 +545,7 @@ public final class Slot extends ReservableLock {
         contents.keyCounts.addExpiring(contents.keyCounts.changing(entry.prefix()), index, more);
     }
 
-    /** The account of the node. */
+    /** The memory of the node. */
     public NodeMemory memory() {
         return memory;
     }
@@ -709,14 +711,14 @@ public final class Slot extends ReservableLock {
         deletions.noteRemoved(this::snapshot);
         reclaim();
         Records removed = entries;
-        ClearedEntries cleared = new ClearedEntries(removed, bytes, memory.lazyFree());
+        ClearedEntries cleared = new ClearedEntries(removed, bytes, allocator.lazyFree());
         if (entries.size() > 0 || views.all().length > 0) {
-            entries = new Records(memory.slabs(), index);
+            entries = new Records(allocator.slabs(), index);
         }
         long clearedBytes = bytes;
         resized(-bytes);
         memory.quarantined().cleared(removed);
-        memory.storedChunks().cleared(removed);
+        allocator.storedChunks().cleared(removed);
         views.clearing(cleared, clearedBytes);
         cleared.release();
         resizedExpiring(-expiringBytes);

@@ -9,13 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Bounds the old values that all snapshots of a node keep until they have written them. A full cache can replace its
- * keys faster than a disk or a backup takes them. The limits are parts of the {@linkplain NodeMemory#clientLimitBytes
- * free heap}:
- *
- * <ul>
- *   <li>Above a quarter, the writes of clients wait, unless the largest snapshot is very slow.
- *   <li>Above half, the largest snapshot is given up.
- * </ul>
+ * keys faster than a disk or a backup takes them. {@link MemoryPolicy#snapshotPressure} has the limits. At the first,
+ * the writes of clients wait, unless the largest snapshot is very slow. At the second, that snapshot is given up.
  *
  * <p>Thread-safe. Only {@link #tick} takes the locks of slots.
  */
@@ -29,15 +24,16 @@ public final class SnapshotBudget {
     /** The longest wait for a snapshot without progress. It covers an fsync. */
     private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final NodeMemory memory;
+    private final MemoryPolicy policy;
+    private final MemoryUsage usage;
     private final LongSupplier nanoTime;
     private final List<Account> accounts = new CopyOnWriteArrayList<>();
-    private volatile @Nullable Account awaited; // written under the monitor of this, like the next two
-    private volatile long keptBytes;
+    private volatile @Nullable Account awaited; // written under the monitor of this, like the next field
     private volatile long givenUp;
 
-    SnapshotBudget(NodeMemory memory, LongSupplier nanoTime) {
-        this.memory = memory;
+    public SnapshotBudget(MemoryPolicy policy, MemoryUsage usage, LongSupplier nanoTime) {
+        this.policy = policy;
+        this.usage = usage;
         this.nanoTime = nanoTime;
     }
 
@@ -60,7 +56,7 @@ public final class SnapshotBudget {
 
     /** The memory of all old values, as of the last check of the limits. */
     public long keptBytes() {
-        return keptBytes;
+        return usage.snapshotBytes();
     }
 
     /** The number of snapshots that were given up. */
@@ -90,13 +86,10 @@ public final class SnapshotBudget {
                 largest = largest == null || account.bytes() > largest.bytes() ? account : largest;
             }
         }
-        long unusedBytes = Math.max(0, memory.limitBytes() - memory.storedBytes());
-        long inPlaceBytes = Math.min(removedBytes, unusedBytes);
-        long freeBytes = Math.max(0, memory.clientLimitBytes() - inPlaceBytes);
-        long bytes = copiedBytes + removedBytes - inPlaceBytes;
-        keptBytes = copiedBytes + removedBytes;
-        awaited = bytes > freeBytes / 4 ? largest : null;
-        if (largest != null && bytes > freeBytes / 2) {
+        usage.snapshotBytes(copiedBytes + removedBytes);
+        MemoryPolicy.SnapshotPressure pressure = policy.snapshotPressure(copiedBytes, removedBytes);
+        awaited = pressure == MemoryPolicy.SnapshotPressure.NONE ? null : largest;
+        if (largest != null && pressure == MemoryPolicy.SnapshotPressure.GIVE_UP) {
             largest.giveUp();
         }
     }

@@ -16,7 +16,7 @@ public final class StringEditing {
      */
     public static void prepare(Slot slot, Entry entry, int minLength) {
         slot.changing(entry);
-        ChunkPool pool = slot.memory().chunks();
+        ChunkPool pool = slot.memory().allocator().chunks();
         Object unpacked = entry.unpacked();
         if (unpacked instanceof ChunkedString string) {
             string.growTo(minLength, pool);

@@ -3,16 +3,8 @@ package dev.rondo.server.keyspace;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a node has room for the data of a sync, and reserves that room until the data has arrived.
- * Thread-safe. It takes no other lock, so callers may hold the lock of a slot.
- *
- * <ul>
- *   <li>A new replica must fit below the {@linkplain NodeMemory#watermarkBytes watermark}. The rest is for writes.
- *   <li>A replica that catches up may use that rest, up to the {@linkplain NodeMemory#toleratedBytes tolerance} of the
- *       limit. Writes could have taken the node as far, and a short interruption must not cost replicas.
- *   <li>A node that has returned empty may do so for the replicas that it had.
- *   <li>A cache may do so for each replica, because its writes make room for themselves.
- * </ul>
+ * Reserves room for the data of a sync until the data has arrived. {@link MemoryPolicy#roomForSyncsBytes} tells how
+ * much there is. Thread-safe. It takes no other lock, so callers may hold the lock of a slot.
  */
 public final class SyncBudget {
     /** The room for one sync. */
@@ -36,13 +28,13 @@ public final class SyncBudget {
         }
     }
 
-    private final NodeMemory memory;
+    private final MemoryPolicy policy;
     private long reservedBytes; // guarded by this, like the fields below
     private long refusals;
     private boolean wantsRoom;
 
-    SyncBudget(NodeMemory memory) {
-        this.memory = memory;
+    public SyncBudget(MemoryPolicy policy) {
+        this.policy = policy;
     }
 
     /**
@@ -51,8 +43,7 @@ public final class SyncBudget {
      * @param isNew whether the syncs are for replicas that this node did not have before
      */
     public synchronized long roomBytes(boolean isNew) {
-        long mostBytes = isNew && !memory.isCache() ? memory.watermarkBytes() : memory.toleratedBytes();
-        return Math.max(0, mostBytes - memory.storedBytes() - reservedBytes);
+        return Math.max(0, policy.roomForSyncsBytes(isNew) - reservedBytes);
     }
 
     /**

@@ -25,9 +25,9 @@ class EvictorTest {
     private final SimulatedCache cache = new SimulatedCache();
 
     private void shrinkTo(int percent, EvictionPolicy policy) {
-        cache.limit(cache.memory.storedBytes() * percent / 100, policy);
+        cache.limit(cache.memory.usage().storedBytes() * percent / 100, policy);
         assertTrue(cache.makeRoom());
-        assertFalse(cache.memory.isOver());
+        assertFalse(cache.memory.policy().isOverLimit());
     }
 
     @Test
@@ -85,7 +85,7 @@ class EvictorTest {
         for (int key = 0; key < 10; key++) {
             cache.use(2, key, NO_EXPIRY);
         }
-        cache.evictor.evictBytes(cache.memory.storedBytes() / 5);
+        cache.evictor.evictBytes(cache.memory.usage().storedBytes() / 5);
         assertEquals(List.of(0, 10), List.of(cache.slot(1).size(), cache.slot(2).size()));
     }
 

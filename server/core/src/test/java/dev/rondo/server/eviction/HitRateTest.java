@@ -125,12 +125,12 @@ class HitRateTest {
         return key -> {
             if (++requests[0] % (CAPACITY / 10) == 0) {
                 cache.nowMs += 1000;
-                cache.memory.other(0); // counts the ghost queue
+                cache.memory.usage().otherBytes(cache.memory.eviction().ghosts().sizeBytes());
             }
             if (cache.use(key % SLOTS, key, Entry.NO_EXPIRY)) {
                 return true;
             } else if (++misses[0] == CAPACITY) {
-                cache.limit(cache.memory.storedBytes(), policy);
+                cache.limit(cache.memory.usage().storedBytes(), policy);
             }
             cache.makeRoom();
             return false;

@@ -46,12 +46,12 @@ final class SimulatedCache {
         try {
             Entry entry = slot.find(key);
             if (entry != null) {
-                memory.used(entry, nowMs, random);
+                memory.eviction().used(entry, nowMs, random);
                 return true;
             }
             entry = slot.add(key, VALUE);
             slot.setExpiry(entry, expireAtMs);
-            memory.added(entry, nowMs);
+            memory.eviction().added(entry, nowMs);
             return false;
         } finally {
             slot.unlock();

@@ -28,32 +28,33 @@ class NodeMemoryTest {
 
     @Test
     void whatIsRemovedIsNoLongerCounted() {
+        memory.rules(limit(0));
         add("a", 1000);
-        long one = memory.dataBytes();
+        long one = memory.usage().dataBytes();
         assertTrue(one > 1000);
         add("b", 1000);
-        assertEquals(2 * one, memory.dataBytes());
+        assertEquals(2 * one, memory.usage().dataBytes());
         slot.remove(Ascii.bytes("a"), 1);
-        assertEquals(one, memory.dataBytes());
+        assertEquals(one, memory.usage().dataBytes());
         slot.clear();
-        assertEquals(0, memory.dataBytes());
-        assertFalse(memory.hasKeys(false));
+        assertEquals(0, memory.usage().dataBytes());
+        assertFalse(memory.policy().mayEvict());
     }
 
     /** Otherwise a sync could reserve room that the node does not have. */
     @Test
     void aSlotCountsAtEveryMomentWhileItsRoleChanges() {
         add("a", 1000);
-        long bytes = memory.dataBytes();
+        long bytes = memory.usage().dataBytes();
         CompletableFuture<Void> handovers = CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 1_000_000; i++) {
-                memory.roleChanged(i % 2 == 1, bytes);
+                memory.usage().roleChanged(i % 2 == 1, bytes);
             }
         });
         while (!handovers.isDone()) {
-            assertEquals(bytes, memory.dataBytes());
+            assertEquals(bytes, memory.usage().dataBytes());
         }
-        assertEquals(bytes, memory.servedBytes());
+        assertEquals(bytes, memory.usage().servedBytes());
     }
 
     @Test
@@ -62,28 +63,28 @@ class NodeMemoryTest {
         add("permanent", 1000);
         Entry session = add("session", 10);
         slot.setExpiry(session, 5);
-        assertTrue(memory.mayEvict());
-        assertFalse(memory.isCache());
+        assertTrue(memory.policy().mayEvict());
+        assertFalse(memory.policy().isCache());
 
         slot.setValue(session, new byte[2000]);
-        assertTrue(memory.isCache());
+        assertTrue(memory.policy().isCache());
 
         Slot other = Locked.lock(databases.get(1).slot(3));
         slot.swap(other);
         slot.clear();
-        assertTrue(memory.isCache());
+        assertTrue(memory.policy().isCache());
         other.remove(Ascii.bytes("session"), 1);
-        assertFalse(memory.mayEvict());
+        assertFalse(memory.policy().mayEvict());
     }
 
     @Test
     void aLargeLimitIsExactToTheByte() {
         add("a", 1000);
-        memory.other(1L << 30);
-        memory.rules(limit(memory.usedBytes()));
-        assertFalse(memory.isOver());
-        memory.rules(limit(memory.usedBytes() - 1));
-        assertTrue(memory.isOver());
+        memory.usage().otherBytes(1L << 30);
+        memory.rules(limit(memory.usage().usedBytes()));
+        assertFalse(memory.policy().isOverLimit());
+        memory.rules(limit(memory.usage().usedBytes() - 1));
+        assertTrue(memory.policy().isOverLimit());
     }
 
     @Test
@@ -94,25 +95,25 @@ class NodeMemoryTest {
         slot.swap(other);
         assertEquals(0, slot.bytes());
         assertEquals(bytes, other.bytes());
-        assertEquals(bytes, memory.dataBytes());
+        assertEquals(bytes, memory.usage().dataBytes());
     }
 
     @Test
     void replicasCountForTheLimitButCannotBeEvicted() {
         slot.setExpiry(add("a", 1000), 5);
-        memory.rules(limit(500));
-        assertTrue(memory.isOver());
-        assertTrue(memory.hasKeys(true));
+        memory.rules(new EvictionRules(500, EvictionPolicy.VOLATILE_LRU, 5, 10, 10, 1));
+        assertTrue(memory.policy().isOverLimit());
+        assertTrue(memory.policy().mayEvict());
         slot.become(Slot.Role.REPLICA, true);
-        assertTrue(memory.isFull());
-        assertFalse(memory.hasKeys(true));
+        assertTrue(memory.policy().isFull());
+        assertFalse(memory.policy().mayEvict());
         slot.become(Slot.Role.PRIMARY, true);
-        assertTrue(memory.hasKeys(true));
+        assertTrue(memory.policy().mayEvict());
     }
 
     @Test
     void syncsUnderWayShareTheRoomBelowTheWatermark() {
-        memory.heapBytes(1000);
+        memory.limits().heapBytes(1000);
         SyncBudget budget = memory.syncBudget();
         try (SyncBudget.Reservation first = budget.tryReserve(600, true)) {
             assertNotNull(first);
@@ -124,14 +125,14 @@ class NodeMemoryTest {
 
     @Test
     void aLargeCacheNoticesItsLimitWithinAStepOfTheEstimate() {
-        memory.other(1L << 30);
+        memory.usage().otherBytes(1L << 30);
         memory.rules(limit(1L << 30));
         for (int i = 0; i < 64; i++) {
             add("k" + i, 1024);
         }
-        assertTrue(memory.needsRoom());
-        memory.rules(limit(memory.storedBytes() - 1));
+        assertTrue(memory.policy().needsRoom());
+        memory.rules(limit(memory.usage().storedBytes() - 1));
         slot.remove(Ascii.bytes("k0"), 1);
-        assertFalse(memory.needsRoom());
+        assertFalse(memory.policy().needsRoom());
     }
 }

@@ -23,7 +23,7 @@ class ReclaimerTest {
     private final Databases databases =
             new Databases(NodeRuntime.system(), 2, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
     private final NodeMemory memory = databases.memory();
-    private final Slabs slabs = memory.slabs();
+    private final Slabs slabs = memory.allocator().slabs();
     private long nowNs;
     private final Reclaimer reclaimer = new Reclaimer(memory, () -> nowNs++);
 
@@ -55,8 +55,8 @@ class ReclaimerTest {
             reclaimer.run(AMPLE_NS);
         }
 
-        assertTrue(slabs.residentBytes() < memory.dataBytes() + (256 << 10));
-        assertFalse(memory.takePurgeRequest());
+        assertTrue(slabs.residentBytes() < memory.usage().dataBytes() + (256 << 10));
+        assertFalse(memory.allocator().takePurgeRequest());
         assertIntact(1, 1);
         assertIntact(0, 3);
     }
@@ -64,15 +64,15 @@ class ReclaimerTest {
     @Test
     void purgeKeepsItsTimeLimitAndAsksForACollectionAtItsEnd() {
         locked(0, 0, Slot::clear);
-        memory.lazyFree().run(AMPLE_NS);
+        memory.allocator().lazyFree().run(AMPLE_NS);
         slabs.compactor().request();
 
         reclaimer.run(10);
-        assertFalse(memory.takePurgeRequest());
+        assertFalse(memory.allocator().takePurgeRequest());
         reclaimer.run(AMPLE_NS);
 
-        assertTrue(memory.takePurgeRequest());
-        assertTrue(slabs.residentBytes() < memory.dataBytes() + (256 << 10));
+        assertTrue(memory.allocator().takePurgeRequest());
+        assertTrue(slabs.residentBytes() < memory.usage().dataBytes() + (256 << 10));
     }
 
     @Test
@@ -82,20 +82,20 @@ class ReclaimerTest {
 
         locked(0, 1, slot -> reclaimer.run(AMPLE_NS));
 
-        assertTrue(memory.takePurgeRequest());
+        assertTrue(memory.allocator().takePurgeRequest());
         assertTrue(slabs.compactor().misses() > 0);
     }
 
     @Test
     void requestWaitsForFlushedKeysOnlyIfItNeedsTheirMemory() {
-        memory.heapBytes(memory.dataBytes() + (2 << 20));
+        memory.limits().heapBytes(memory.usage().dataBytes() + (2 << 20));
         locked(0, 0, Slot::clear);
 
-        assertTrue(memory.tryReserve(1 << 20));
-        assertEquals(KEYS / SLOTS, memory.lazyFree().pendingKeys());
+        assertTrue(memory.reservations().tryReserve(1 << 20));
+        assertEquals(KEYS / SLOTS, memory.allocator().lazyFree().pendingKeys());
 
-        assertTrue(memory.tryReserve(2 << 20));
-        assertEquals(0, memory.lazyFree().pendingKeys());
+        assertTrue(memory.reservations().tryReserve(2 << 20));
+        assertEquals(0, memory.allocator().lazyFree().pendingKeys());
     }
 
     @Test

@@ -72,12 +72,13 @@ class RecordsTest {
 
     /** The memory in use, in records with a key of three bytes and a number. */
     private double smallRecords() {
-        return (double) memory.slabs().liveBytes() / Slabs.footprint(RecordLayout.length(KEY.length, Long.BYTES));
+        return (double) memory.allocator().slabs().liveBytes()
+                / Slabs.footprint(RecordLayout.length(KEY.length, Long.BYTES));
     }
 
     private double recordsAfterFreeing() {
         slot.reclaim();
-        memory.lazyFree().run(Long.MAX_VALUE);
+        memory.allocator().lazyFree().run(Long.MAX_VALUE);
         return smallRecords();
     }
 
@@ -108,7 +109,7 @@ class RecordsTest {
             each.clear();
         }
         assertEquals(0, recordsAfterFreeing());
-        assertEquals(0, memory.lazyFree().pendingKeys());
+        assertEquals(0, memory.allocator().lazyFree().pendingKeys());
     }
 
     private static void change(Slot slot, Map<Key, State> model, byte[] key, Random random) {
@@ -250,7 +251,7 @@ class RecordsTest {
         List<Keyspace> keyspaces = List.of(
                 new Keyspace(0, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), memory),
                 new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), memory));
-        RecordMover mover = new RecordMover(memory.slabs(), () -> keyspaces);
+        RecordMover mover = new RecordMover(memory.allocator().slabs(), () -> keyspaces);
         Slot one = Locked.lock(keyspaces.get(0).slotOf(KEY));
         Slot other = Locked.lock(keyspaces.get(1).slotOf(KEY));
         long handle = one.add(KEY, 1L).handle();

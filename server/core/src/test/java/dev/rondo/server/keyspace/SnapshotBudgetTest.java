@@ -21,9 +21,9 @@ class SnapshotBudgetTest {
 
     @BeforeEach
     void fill() {
-        memory.heapBytes(100 * MB);
-        memory.headroomBytes(16 * MB);
-        memory.other(100 * MB);
+        memory.limits().heapBytes(100 * MB);
+        memory.limits().headroomBytes(16 * MB);
+        memory.usage().otherBytes(100 * MB);
     }
 
     @Test
@@ -65,10 +65,10 @@ class SnapshotBudgetTest {
 
     @Test
     void flushedKeysCountOnlyWhenNewKeysNeedTheirRoom() {
-        memory.other(0);
+        memory.usage().otherBytes(0);
         snapshot.removed(100 * MB);
         assertFalse(budget.holdsWrites() || snapshot.isGivenUp());
-        memory.other(9 * MB);
+        memory.usage().otherBytes(9 * MB);
         budget.tick();
         assertTrue(snapshot.isGivenUp());
     }

@@ -372,9 +372,9 @@ final class NodeAssembly {
         CommitMode commitMode = hooks.commits().apply(commitMode(databases));
         databases.maxRequestBytes(commitMode.maxRequestBytes());
         if (commitMode.maxRequestBytes() != Long.MAX_VALUE) {
-            databases.memory().carrier(EffectCarrier.RAFT_LOG);
+            databases.memory().limits().carrier(EffectCarrier.RAFT_LOG);
         } else if (databases.isSharded()) {
-            databases.memory().carrier(EffectCarrier.STREAM);
+            databases.memory().limits().carrier(EffectCarrier.STREAM);
         }
         List<CommandSpec> commands = commands(parts);
         CommandTable table = new CommandTable(commands, config.renames().of(commands));

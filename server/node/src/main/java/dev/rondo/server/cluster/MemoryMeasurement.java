@@ -30,11 +30,11 @@ record MemoryMeasurement(
     /** Reads the growth first and the free memory last. So a concurrent write may count twice, but is never missed. */
     static MemoryMeasurement of(NodeId self, Keyspace keyspace, SlotTable table, long nowNs) {
         NodeMemory memory = keyspace.memory();
-        long growthBytes = memory.growthBytes();
+        long growthBytes = memory.usage().growthBytes();
         SharedSlots served = new SharedSlots();
         Map<NodeId, SharedSlots> replicated = new HashMap<>();
         Map<NodeId, SharedSlots> followed = new HashMap<>();
-        long otherBytes = memory.otherBytes();
+        long otherBytes = memory.usage().otherBytes();
         for (SlotTable.Range range : table.ranges()) {
             List<Member> owners = range.owners();
             int rank = table.ownerIndex(self, range.first());
@@ -56,6 +56,6 @@ record MemoryMeasurement(
             }
         }
         return new MemoryMeasurement(
-                table, growthBytes, memory.freeBytes(), served, replicated, followed, otherBytes, nowNs);
+                table, growthBytes, memory.policy().grantableBytes(), served, replicated, followed, otherBytes, nowNs);
     }
 }

@@ -4,8 +4,8 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.EvictionShares.Holding;
 import dev.rondo.server.keyspace.EvictionRequests;
+import dev.rondo.server.keyspace.MemoryLimits.Evictors;
 import dev.rondo.server.keyspace.NodeMemory;
-import dev.rondo.server.keyspace.NodeMemory.Evictors;
 import dev.rondo.server.proto.AllowanceProtos.Eviction;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import java.util.ArrayList;
@@ -87,13 +87,13 @@ final class OwnerLimits {
         if (memory.syncBudget().takeRoomRequest()) {
             makesRoomUntilNs = nowNs + MAKES_ROOM_NS;
         }
-        long targetBytes = nowNs - makesRoomUntilNs < 0 ? memory.watermarkBytes() : memory.limitBytes();
+        long targetBytes = memory.policy().evictionTargetBytes(/* isSyncWaiting= */ nowNs - makesRoomUntilNs < 0);
         return new Levels(
                 targetBytes,
-                memory.storedBytes(),
-                memory.requests().totalEvictedBytes(),
-                memory.isFull(),
-                memory.mayEvict());
+                memory.usage().storedBytes(),
+                memory.eviction().requests().totalEvictedBytes(),
+                memory.policy().isFull(),
+                memory.policy().mayEvict());
     }
 
     /** Whether a new measurement is needed. With {@code onlyUrgent}, small changes don't count. */
@@ -146,9 +146,9 @@ final class OwnerLimits {
             }
         }
         if (own.followed().isEmpty()) {
-            memory.evictors(Evictors.ALONE);
+            memory.limits().evictors(Evictors.ALONE);
         } else {
-            memory.evictors(holdings.isEmpty() ? Evictors.ONLY_THIS_NODE : Evictors.ALL_PRIMARIES);
+            memory.limits().evictors(holdings.isEmpty() ? Evictors.ONLY_THIS_NODE : Evictors.ALL_PRIMARIES);
         }
         if (own.served().canEvict) {
             holdings.add(new Holding(self, own.served().bytes, evictedBytes(self.id())));
@@ -187,12 +187,12 @@ final class OwnerLimits {
                 fullSlots.or(shared.slots);
             }
         });
-        memory.requests().replaceAll(accounts.values());
-        memory.fullSlots(fullSlots);
+        memory.eviction().requests().replaceAll(accounts.values());
+        memory.limits().fullSlots(fullSlots);
     }
 
     private void noteRequest(NodeId owner, SharedSlots shared, long requestedBytes) {
-        accounts.computeIfAbsent(owner, id -> memory.requests().newAccount())
+        accounts.computeIfAbsent(owner, id -> memory.eviction().requests().newAccount())
                 .request(shared.canEvict ? requestedBytes : 0, shared.slots);
     }
 

@@ -6,6 +6,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.Placement;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.MemoryUsage;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import java.util.HashMap;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node divides its free heap into one share for each member, and one in reserve for reports that are under way.
  *   <li>A primary reports the size of the slots that a replica follows. What the replica has less, it has yet to apply.
  *       That memory is not free.
- *   <li>A grant is a limit for the primary's {@linkplain NodeMemory#growthBytes growth}: its reported growth plus a
+ *   <li>A grant is a limit for the primary's {@linkplain MemoryUsage#growthBytes growth}: its reported growth plus a
  *       share. So a report may be lost or repeated.
  *   <li>Grants protect the heap. The same reports keep nodes within their limits; see {@link OwnerLimits}.
  *   <li>A node that is gone or silent holds nobody back. Without a grant, only a write that exceeds the whole limit
@@ -72,7 +73,7 @@ final class WriteAllowances {
 
     /** The time until the next tick. It is short while memory changes fast or is full, so that news come in time. */
     synchronized long periodMs() {
-        return isBusy || memory.isOver() ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
+        return isBusy || memory.policy().isOverLimit() ? BUSY_PERIOD_MS : QUIET_PERIOD_MS;
     }
 
     /** Measures and reports, if there is news. Must be called after each {@link #periodMs}. */
@@ -90,9 +91,9 @@ final class WriteAllowances {
         if (limits.needsReport(nowNs - last.atNs() < TimeUnit.MILLISECONDS.toNanos(QUIET_PERIOD_MS), nowNs)) {
             return true;
         }
-        long grownBytes = Math.abs(memory.growthBytes() - last.growthBytes());
-        long shareChange = Math.abs(shareBytes(last, memory.freeBytes()) - reportedShareBytes);
-        return grownBytes > 0 && !memory.isAllowed(CHANGE_DIVISOR * grownBytes)
+        long grownBytes = Math.abs(memory.usage().growthBytes() - last.growthBytes());
+        long shareChange = Math.abs(shareBytes(last, memory.policy().grantableBytes()) - reportedShareBytes);
+        return grownBytes > 0 && !memory.policy().allowanceCovers(CHANGE_DIVISOR * grownBytes)
                 || shareChange > Math.abs(reportedShareBytes) / CHANGE_DIVISOR;
     }
 
@@ -110,7 +111,7 @@ final class WriteAllowances {
         peers.keySet().retainAll(others);
         peers.values().removeIf(peer -> now.atNs() - peer.atNs >= VALID_NS);
         reportedShareBytes = shareBytes(now, now.freeBytes());
-        memory.grantedBytes(now.followed().isEmpty() ? 0 : Math.max(0, reportedShareBytes));
+        memory.limits().grantedBytes(now.followed().isEmpty() ? 0 : Math.max(0, reportedShareBytes));
         limits.request(now, this::reportOf);
         applyGrants(now, reportedShareBytes);
         Map<NodeId, Report> reports = new HashMap<>();
@@ -183,7 +184,7 @@ final class WriteAllowances {
     private void applyGrants(MemoryMeasurement own, long ownShareBytes) {
         limits.followRequests(own, this::reportOf);
         if (own.replicated().isEmpty() && own.followed().isEmpty()) {
-            memory.allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
+            memory.limits().allowGrowthTo(Long.MAX_VALUE, Long.MAX_VALUE);
             return;
         }
         long totalBytes = own.growthBytes() + ownShareBytes;
@@ -197,7 +198,7 @@ final class WriteAllowances {
                 atOnceBytes = Math.min(atOnceBytes, knownLimitBytes(own.table(), replica));
             }
         }
-        memory.allowGrowthTo(totalBytes, atOnceBytes);
+        memory.limits().allowGrowthTo(totalBytes, atOnceBytes);
     }
 
     private static long knownLimitBytes(SlotTable table, NodeId node) {

@@ -17,12 +17,12 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.keyspace.MemoryPolicy;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
+import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.Storage;
-import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -60,7 +60,8 @@ final class Admission {
     private final Execution execution;
     private final Evictor evictor;
     private final AllowanceGate allowance;
-    private final NodeMemory memory;
+    private final MemoryPolicy memory;
+    private final SnapshotBudget snapshots;
     private boolean outOfMemory;
     private long admittedAtNs;
 
@@ -74,22 +75,20 @@ final class Admission {
         this.storage = node.storage();
         this.execution = execution;
         this.evictor = node.newEvictor();
-        this.memory = node.databases().memory();
+        this.memory = node.databases().memory().policy();
+        this.snapshots = node.databases().memory().snapshotBudget();
         this.allowance = new AllowanceGate(runtime, memory, evictor);
     }
 
-    /**
-     * Evicts keys if necessary, before a script runs. No slot may be locked. The request has waited for its allowance
-     * already. In a cache, it must not fail because other clients have used that up since.
-     */
+    /** Evicts keys if necessary, before a script runs. No slot may be locked. */
     void evictIfNeeded() {
-        outOfMemory = evictor.isNecessary() && !evictor.makeRoom() || !memory.isAllowed(0) && !memory.isCache();
+        outOfMemory = evictor.isNecessary() && !evictor.makeRoom() || !memory.hasAllowanceForScript();
     }
 
     /** Notes whether memory is exhausted. Returns true if {@link #makeRoom} must follow. */
     boolean needsRoom() {
         boolean isOver = evictor.isNecessary();
-        outOfMemory = isOver || !memory.isAllowed(0);
+        outOfMemory = isOver || memory.isAllowanceUsedUp();
         return isOver;
     }
 
@@ -98,7 +97,7 @@ final class Admission {
         if (spec.hasKeys() && !spec.is(Flag.READONLY)) { // scripts too
             evictor.keepPace(Effects.sizeBytes(arguments));
         }
-        outOfMemory = !evictor.makeRoom() || !memory.isAllowed(0);
+        outOfMemory = !evictor.makeRoom() || memory.isAllowanceUsedUp();
     }
 
     /** See {@link AllowanceGate#holdsBack}. */
@@ -163,7 +162,7 @@ final class Admission {
     /** Whether a pause or a snapshot holds the request back. If so, the client is suspended. */
     boolean isHeldBack(Client client, CommandSpec spec, byte[][] arguments) {
         return !node.pauseGate().isOpen() && isPaused(client, spec, arguments)
-                || memory.snapshotBudget().holdsWrites() && awaitsSnapshot(client, spec, arguments);
+                || snapshots.holdsWrites() && awaitsSnapshot(client, spec, arguments);
     }
 
     private boolean mayWrite(Client client, CommandSpec spec, byte[][] arguments) {
@@ -241,10 +240,7 @@ final class Admission {
             return "ERR In this commit mode, a write or a transaction can have up to " + most
                     + " bytes. Nothing was changed.";
         }
-        boolean lacksRoom = bytes > MemoryBudget.UNRESERVED_BYTES
-                && (spec.is(Flag.DENYOOM) && !memory.isAllowed(bytes)
-                        || memory.isLogged() && bytes > memory.maxEffectBytes());
-        return lacksRoom ? Errors.OUT_OF_MEMORY : null;
+        return memory.mayAdmitWrite(bytes, spec.is(Flag.DENYOOM)) ? null : Errors.OUT_OF_MEMORY;
     }
 
     // ---- all gates together ----
@@ -362,7 +358,7 @@ final class Admission {
         if (isInDoubt(client, arguments)) { // a replica that the others have excluded is outdated too
             return Verdict.SUSPENDED;
         }
-        outOfMemory |= memory.hasFullReplica(slot);
+        outOfMemory |= memory.hasFullReplica(slot.index());
         Verdict growth = admitGrowth(client, spec, use.grows(), reply);
         if (growth != Verdict.RUNS || !use.writes()) {
             return growth;

@@ -13,12 +13,14 @@ import dev.rondo.server.slab.Slabs;
 public record AllocatorStats(long allocated, long active, long resident) {
     /** Thread-safe. The cost does not depend on the data. */
     public static AllocatorStats of(MemoryStats stats, NodeMemory memory) {
-        Slabs slabs = memory.slabs();
+        Slabs slabs = memory.allocator().slabs();
         long slabBytes = slabs.activeBytes();
         long active = stats.used() + Math.max(0, slabBytes - slabs.liveBytes());
         long emptyBytes = Math.max(0, slabs.residentBytes() - slabBytes);
         return new AllocatorStats(
-                stats.used(), active, active + emptyBytes + memory.chunks().idleBytes());
+                stats.used(),
+                active,
+                active + emptyBytes + memory.allocator().chunks().idleBytes());
     }
 
     public long gapBytes() {

@@ -6,16 +6,16 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.eviction.Evictor;
-import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.keyspace.MemoryLimits;
+import dev.rondo.server.keyspace.MemoryPolicy;
 import dev.rondo.server.net.Connection;
-import dev.rondo.server.resp.MemoryBudget;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets a write wait for the next {@linkplain NodeMemory#allowGrowthTo allowance}, if that can cover it. So a client
+ * Lets a write wait for the next {@linkplain MemoryLimits#allowGrowthTo allowance}, if that can cover it. So a client
  * that writes faster than the replicas grant memory is slowed down, and gets OOM only if there is no room. In the same
- * way, all writes {@linkplain NodeMemory#awaitsMeasurement wait for a measurement} of the heap. Confined to one event
+ * way, all writes {@linkplain MemoryPolicy#awaitsMeasurement wait for a measurement} of the heap. Confined to one event
  * loop.
  */
 final class AllowanceGate {
@@ -25,16 +25,12 @@ final class AllowanceGate {
     private static final long MAX_WAIT_OF_CACHE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long RETRY_MS = 10;
-    /** A cache evicts this many times a large value. Its replicas share that memory, and each grants only a part. */
-    private static final int EVICTED_PER_BYTE = 8;
-    /** It evicts at most the size of its own keys, divided by this number, for one value. */
-    private static final int MAX_EVICTED_DIVISOR = 2;
 
     private final NodeRuntime runtime;
-    private final NodeMemory memory;
+    private final MemoryPolicy memory;
     private final Evictor evictor;
 
-    AllowanceGate(NodeRuntime runtime, NodeMemory memory, Evictor evictor) {
+    AllowanceGate(NodeRuntime runtime, MemoryPolicy memory, Evictor evictor) {
         this.runtime = runtime;
         this.memory = memory;
         this.evictor = evictor;
@@ -53,7 +49,7 @@ final class AllowanceGate {
      */
     boolean holdsBack(Client client, CommandSpec spec, byte[][] arguments) {
         boolean needsMemory = needsMemory(client, spec);
-        boolean waits = (needsMemory || spec.is(Flag.WRITE)) && memory.awaitsMeasurement() && !memory.mayEvict()
+        boolean waits = (needsMemory || spec.is(Flag.WRITE)) && memory.mayAwaitMeasurement()
                 || needsMemory && awaitsAllowance(client, arguments);
         if (waits) {
             Connection connection = client.connection();
@@ -66,33 +62,20 @@ final class AllowanceGate {
 
     private boolean awaitsAllowance(Client client, byte[][] arguments) {
         long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
-        long missingBytes = Math.max(0, bytes - maxAtOnceBytes());
-        boolean fitsShare = missingBytes == 0;
-        long evictableBytes = memory.servedBytes() / MAX_EVICTED_DIVISOR;
-        boolean mayEvict = memory.mayEvict() && EVICTED_PER_BYTE * missingBytes <= evictableBytes;
         long nowNs = runtime.nanoTime();
         if (client.lacksAllowanceSinceNs() == 0) {
-            if (!mayEvict && (!fitsShare || memory.isFull())) {
+            if (!memory.mayAwaitAllowance(bytes)) {
                 return false;
             }
             client.lacksAllowanceSinceNs(nowNs | 1);
-            if (!fitsShare) {
-                evictor.evictBytes(Math.min(EVICTED_PER_BYTE * bytes, evictableBytes));
-            }
+            evictor.evictBytes(memory.bytesToEvictForAllowance(bytes));
         } else if (nowNs - client.lacksAllowanceSinceNs() > maxWaitNs(bytes) || memory.isFull()) {
             return false;
         }
         return true;
     }
 
-    private long maxAtOnceBytes() {
-        long grantedBytes = memory.maxWriteBytes();
-        return memory.isLogged() ? Math.min(grantedBytes, memory.maxEffectBytes()) : grantedBytes;
-    }
-
-    /** A large value may never fit into a share. */
     private long maxWaitNs(long bytes) {
-        boolean willFit = bytes <= Math.max(maxAtOnceBytes(), MemoryBudget.UNRESERVED_BYTES);
-        return willFit && memory.isCache() ? MAX_WAIT_OF_CACHE_NS : MAX_WAIT_NS;
+        return memory.willGetAllowance(bytes) ? MAX_WAIT_OF_CACHE_NS : MAX_WAIT_NS;
     }
 }

@@ -5,6 +5,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.keyspace.MemoryPolicy;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.LargeOutput;
 import java.util.ArrayList;
@@ -33,8 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientEvictor {
     private static final Logger log = LoggerFactory.getLogger(ClientEvictor.class);
-    /** The buffers of clients that have not logged in may take the free memory divided by this number. */
-    private static final int UNAUTHENTICATED_DIVISOR = 8;
+
     /** A client with buffers up to this size may just be logging in. */
     private static final int LOGIN_BYTES = 1024;
     /** A client has stopped reading if it takes no chunk in this time. */
@@ -61,6 +61,7 @@ public final class ClientEvictor {
 
     private final RateLimitedWarning evictions;
     private final Node node;
+    private final MemoryPolicy memory;
     private final Config config;
     private final long heapBytes;
     private final Map<Client, Progress> readers = new HashMap<>(); // empty while all output is within the limit
@@ -74,6 +75,7 @@ public final class ClientEvictor {
         this.evictions = new RateLimitedWarning(
                 runtime, log, "Clients closed because the buffers of all clients take too much memory");
         this.node = node;
+        this.memory = node.databases().memory().policy();
         this.config = config;
         this.heapBytes = heapBytes;
     }
@@ -82,16 +84,11 @@ public final class ClientEvictor {
     private long limitBytes() {
         long limit = config.get(Config.MAX_MEMORY_CLIENTS);
         long chosen = limit < 0 ? config.get(Config.MAX_MEMORY) / 100 * -limit : limit;
-        return Math.min(chosen == 0 ? heapBytes / 2 : chosen, freeBytes());
+        return Math.min(chosen == 0 ? heapBytes / 2 : chosen, memory.maxClientBytes());
     }
 
-    private long freeBytes() {
-        return node.databases().memory().ungrantedBytes();
-    }
-
-    /** Leaves most of the free memory to users, for their large requests and replies. */
     private void limitUnauthenticated() {
-        long leftBytes = freeBytes() / UNAUTHENTICATED_DIVISOR;
+        long leftBytes = memory.maxUnauthenticatedClientBytes();
         for (Client client : node.clients().memory().active()) {
             Connection connection = client.connection();
             if (!client.isAuthenticated() && connection.isServed()) {
@@ -112,7 +109,7 @@ public final class ClientEvictor {
             return;
         }
         List<Load> loads = measure();
-        evictDownTo(freeBytes(), loads, /* sparesSome= */ false);
+        evictDownTo(memory.maxClientBytes(), loads, /* sparesSome= */ false);
         loads.removeIf(load -> !load.client.connection().isServed());
         readers.keySet().removeIf(client -> !client.connection().isServed());
         loads.replaceAll(load -> isReading(load) ? load.counting(array -> !isChunk(array)) : load);
@@ -129,7 +126,7 @@ public final class ClientEvictor {
             unstored.addAll(arrays);
         }
         if (unstored.stream().anyMatch(ClientEvictor::isChunk)) {
-            node.databases().memory().storedChunks().peek(unstored::remove);
+            node.databases().memory().allocator().storedChunks().peek(unstored::remove);
             loads.replaceAll(load -> load.counting(unstored::contains));
         }
         return loads;

@@ -311,7 +311,7 @@ final class CrossSlotRunner {
             node.scripts().submit(script);
             return;
         }
-        reply.budget(node.databases().memory());
+        reply.budget(node.databases().memory().reservations());
         try {
             if (refusal == null) {
                 runHere(request, copies, reply, isTouched);

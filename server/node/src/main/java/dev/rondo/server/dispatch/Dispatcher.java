@@ -172,7 +172,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
 
     @Override
     public MemoryBudget budget() {
-        return databases.memory();
+        return databases.memory().reservations();
     }
 
     @Override

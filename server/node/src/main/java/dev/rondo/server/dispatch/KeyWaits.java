@@ -20,7 +20,6 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.keyspace.StoredKey;
-import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -328,7 +327,7 @@ final class KeyWaits {
         long startNs = runtime.nanoTime();
         Client client = blocked.client();
         reply.reset();
-        reply.budget(node.databases().memory());
+        reply.budget(node.databases().memory().reservations());
         reply.resp3(client.protocol() == 3);
         reply.clearError();
         int kept = ledger == null ? 0 : ledger.size();
@@ -382,9 +381,8 @@ final class KeyWaits {
     private void checkAgain(BlockedClient blocked, long nowMs) {
         String refusal = node.access().refusal(blocked.client(), blocked.spec(), blocked.arguments(), nowMs);
         wokenBytes += blocked.spec().is(Flag.WRITE) ? Effects.sizeBytes(blocked.arguments()) : 0;
-        boolean overflows = wokenBytes > MemoryBudget.UNRESERVED_BYTES
-                && blocked.spec().is(Flag.WRITE)
-                && wokenBytes > node.databases().memory().maxEffectBytes();
+        boolean overflows = blocked.spec().is(Flag.WRITE)
+                && !node.databases().memory().policy().mayCommit(wokenBytes);
         if (refusal == null && (overflows || blocked.spec().is(Flag.DENYOOM) && admission.isOutOfMemory())) {
             refusal = Errors.OUT_OF_MEMORY;
         }

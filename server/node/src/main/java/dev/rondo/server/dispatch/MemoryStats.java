@@ -23,7 +23,7 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
     /** Collects the present stats. Thread-safe. */
     public static MemoryStats of(Node node) {
         return new MemoryStats(
-                node.databases().memory().dataBytes(),
+                node.databases().memory().usage().dataBytes(),
                 Footprint.ofEntries(node.databases().existing().stream()
                         .mapToLong(Keyspace::keysAndCopies)
                         .sum()),
@@ -55,8 +55,9 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
         long restBytes = Math.max(0, measuredClientBytes(node) - large.distinctBytes())
                 + node.scripts().memoryBytes();
         NodeMemory memory = node.databases().memory();
-        memory.clients(() -> restBytes + large.distinctBytes());
-        memory.other(EMPTY_NODE_BYTES + storedScriptBytes(node));
+        memory.usage().clientBytes(() -> restBytes + large.distinctBytes());
+        long ghostBytes = memory.eviction().ghosts().sizeBytes();
+        memory.usage().otherBytes(EMPTY_NODE_BYTES + storedScriptBytes(node) + ghostBytes);
     }
 
     public long used() {

@@ -293,7 +293,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
 
     @Override
     public long freeBytes() {
-        return runner.memory().clientLimitBytes();
+        return runner.memory().policy().maxScriptBytes();
     }
 
     @Override
@@ -322,7 +322,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
     @Override
     public @Nullable String call(byte[][] request, ReplyWriter reply) {
         byte[][] command = runner.table().renamed().fromClient(request);
-        reply.budget(runner.memory());
+        reply.budget(runner.memory().reservations());
         CommandSpec spec = find(command);
         String refusal = refusal(spec, command);
         if (spec != null && refusal == null) {
@@ -380,7 +380,7 @@ public final class ScriptRun implements CommandGroup, ScriptHost {
         if (!runner.mayFlush(spec, command)) {
             return "-" + Errors.NOT_ENOUGH_REPLICAS;
         }
-        if (spec.is(Flag.DENYOOM) && (!mayGrow || runner.memory().lacksHeap())) {
+        if (spec.is(Flag.DENYOOM) && (!mayGrow || !runner.memory().policy().mayScriptsGrow())) {
             return "-" + Errors.OUT_OF_MEMORY;
         }
         mayGrow |= spec.is(Flag.WRITE); // a script that has begun to write may finish

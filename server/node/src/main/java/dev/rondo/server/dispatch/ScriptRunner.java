@@ -167,7 +167,7 @@ public final class ScriptRunner {
     }
 
     private void prepareReply(Client client) {
-        reply.budget(memory());
+        reply.budget(memory().reservations());
         reply.reset();
         reply.resp3(client.protocol() == 3);
         reply.clearError();

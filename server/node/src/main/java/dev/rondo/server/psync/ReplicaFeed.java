@@ -284,7 +284,7 @@ public final class ReplicaFeed {
                     .of(OutputLimits.ClientClass.REPLICA)
                     .hardBytes();
             if (limit > 0 && waitingBytes > limit
-                    || waitingBytes > databases.memory().clientLimitBytes() / 2) {
+                    || waitingBytes > databases.memory().policy().maxBacklogBytes()) {
                 attached.remove(this);
                 long bytes = waitingBytes;
                 connection.execute(() -> connection.closeOverLimit(bytes));

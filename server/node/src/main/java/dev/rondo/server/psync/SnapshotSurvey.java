@@ -43,8 +43,8 @@ final class SnapshotSurvey implements RdbFileReader.Visitor {
     private long expandedBytes;
 
     SnapshotSurvey(NodeMemory memory) {
-        this.roomBytes = memory.clientLimitBytes();
-        this.isBesideKeys = memory.dataBytes() > StagedRestore.MAX_WHOLE_BYTES;
+        this.roomBytes = memory.policy().maxImportedValueBytes();
+        this.isBesideKeys = memory.usage().dataBytes() > StagedRestore.MAX_WHOLE_BYTES;
     }
 
     /** Whether the keys of this server take a part of the room that is worth mentioning. */

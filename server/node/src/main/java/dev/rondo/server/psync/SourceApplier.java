@@ -70,7 +70,7 @@ final class SourceApplier {
                 throw UnfollowableException.of(command);
             }
             checkDatabase(command.database());
-            if (spec.is(Flag.DENYOOM) && databases.memory().isHeapFull()) {
+            if (spec.is(Flag.DENYOOM) && databases.memory().policy().isHeapFull()) {
                 throw new UnfollowableException("the data of the source does not fit into the heap");
             }
             bytes += Effects.sizeBytes(command.arguments());

@@ -43,7 +43,7 @@ final class SourceSnapshot implements RdbFileReader.Visitor {
 
     /** Reads the file twice, so that a file that can't be loaded leaves the old keys alone. But see {@link #survey}. */
     void load(Path file, SourceLibraries libraries) throws IOException {
-        long heapBytes = databases.memory().heapBytes(); // before the survey lowers it for a moment
+        long heapBytes = databases.memory().policy().maxImportedBytes(); // before the survey lowers it for a moment
         SnapshotSurvey survey = survey(file, heapBytes);
         applier.checkDatabase(survey.lastDatabase);
         applier.checkSize(survey.longestKeyBytes);

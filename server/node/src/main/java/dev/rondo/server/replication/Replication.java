@@ -511,9 +511,9 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return stream == null ? 0 : stream.backlog();
     }
 
-    /** Keeps the streams within half of the free heap. Their own limit can be more than a full node has left. */
+    /** Keeps the streams within the free heap. Their own limit can be more than a full node has left. */
     public void limitStreams(NodeMemory memory) {
-        streams.fitInto(memory.clientLimitBytes() / 2);
+        streams.fitInto(memory.policy().maxBacklogBytes());
     }
 
     /** Number of streams that broke because a peer did not keep up or was unreachable. */

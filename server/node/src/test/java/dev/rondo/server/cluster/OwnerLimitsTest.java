@@ -57,7 +57,7 @@ class OwnerLimitsTest {
                     new SplittableRandom(1),
                     new KeyspaceEvents(new Broker(Relay.NONE)));
             evictor = new Evictor(NodeRuntime.system(), call, () -> 1, () -> true);
-            memory.heapBytes(1L << 30);
+            memory.limits().heapBytes(1L << 30);
         }
 
         void send(NodeId to, Report report) {
@@ -182,10 +182,10 @@ class OwnerLimitsTest {
         primary.limit(0, NOEVICTION);
         small.limit(160, NOEVICTION);
         exchange();
-        assertTrue(primary.memory.isExhausted(primary.slot(0)));
-        assertFalse(primary.memory.isExhausted(primary.slot(3)));
+        assertTrue(primary.memory.policy().isExhausted(0));
+        assertFalse(primary.memory.policy().isExhausted(3));
         small.hold(0, Slot.Role.REPLICA, 0);
         exchange();
-        assertFalse(primary.memory.isExhausted(primary.slot(0)), "a missing replica stops no write");
+        assertFalse(primary.memory.policy().isExhausted(0), "a missing replica stops no write");
     }
 }

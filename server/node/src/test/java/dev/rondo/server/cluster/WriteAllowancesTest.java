@@ -53,7 +53,7 @@ class WriteAllowancesTest {
                     },
                     () -> nowNs);
             slot.become(role, true);
-            keyspace.memory().heapBytes(heapBytes);
+            keyspace.memory().limits().heapBytes(heapBytes);
         }
 
         void store(int megabytes) {
@@ -70,7 +70,7 @@ class WriteAllowancesTest {
     }
 
     private boolean mayWrite(int megabytes) {
-        return primary.keyspace.memory().isAllowed((long) megabytes * MB);
+        return primary.keyspace.memory().policy().allowanceCovers((long) megabytes * MB);
     }
 
     private void assertAllowanceIsAbout(int megabytes) {
@@ -109,15 +109,15 @@ class WriteAllowancesTest {
                         .owners(0, owners)
                         .build(),
                 () -> members);
-        assertTrue(started.keyspace.memory().isAllowed(29 * MB));
-        assertFalse(started.keyspace.memory().isAllowed(31 * MB));
+        assertTrue(started.keyspace.memory().policy().allowanceCovers(29 * MB));
+        assertFalse(started.keyspace.memory().policy().allowanceCovers(31 * MB));
     }
 
     @Test
     void aSlotThatIsTakenOverIsNoGrowth() {
         replica.store(9);
         replica.slot.become(Slot.Role.PRIMARY, true);
-        assertEquals(0, replica.keyspace.memory().growthBytes());
+        assertEquals(0, replica.keyspace.memory().usage().growthBytes());
     }
 
     @Test

@@ -29,7 +29,7 @@ class LongTransactionTest {
             next("RENAME", "{t}a", "{t}b");
             next("RENAME", "{t}b", "{t}a");
         }
-        assertTrue(databases.memory().slabs().liveBytes() < 3 * VALUE_BYTES);
+        assertTrue(databases.memory().allocator().slabs().liveBytes() < 3 * VALUE_BYTES);
     }
 
     private void next(String... words) {

@@ -153,7 +153,7 @@ public final class PrimaryAndReplica {
             }
         });
         assertEquals(sum[0], slot.bytes());
-        assertEquals(sum[0], databases.memory().dataBytes());
+        assertEquals(sum[0], databases.memory().usage().dataBytes());
     }
 
     public void assertSameKeys() {

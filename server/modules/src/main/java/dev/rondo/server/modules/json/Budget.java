@@ -52,7 +52,7 @@ final class Budget {
         LongConsumer working = call::requireWorkingRoom;
         Budget budget = new Budget(
                 call.mustObey() ? UNLIMITED : BASE_STEPS,
-                call.mustObey() ? UNLIMITED : call.databases().memory().spareBytes(),
+                call.mustObey() ? UNLIMITED : call.databases().memory().policy().maxLoadingBytes(),
                 working,
                 call.spec().is(Flag.DENYOOM) ? call::requireRoom : working);
         budget.allowFor(ObjectSize.ofArrays(call.arguments()));

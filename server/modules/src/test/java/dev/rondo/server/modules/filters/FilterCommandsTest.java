@@ -109,7 +109,7 @@ class FilterCommandsTest {
 
     @Test
     void aValueThatHasNoRoomIsNotCreated() {
-        server.memory().heapBytes(1 << 20);
+        server.memory().limits().heapBytes(1 << 20);
         for (String command : List.of(
                 "BF.RESERVE k 0.01 1000000000",
                 "CF.RESERVE k 1000000000",
@@ -124,7 +124,7 @@ class FilterCommandsTest {
 
     @Test
     void aFilterWithoutRoomToGrowKeepsAndReplicatesTheOtherItems() {
-        server.memory().heapBytes(1 << 20);
+        server.memory().limits().heapBytes(1 << 20);
         assertEquals(
                 "[1, " + OOM + ", 0]",
                 server.run("BF.INSERT b CAPACITY 1 ERROR 1e-300 EXPANSION 32768 ITEMS ant bee ant"));
@@ -188,7 +188,7 @@ class FilterCommandsTest {
     @Test
     void noValueOutgrowsTheLimitOfItsNode() {
         server.checked(false);
-        server.memory().defaultLimitBytes(1 << 20);
+        server.memory().limits().defaultLimitBytes(1 << 20);
         for (String command : List.of(
                 "BF.RESERVE k 0.01 1000000",
                 "CF.RESERVE k 2000000",

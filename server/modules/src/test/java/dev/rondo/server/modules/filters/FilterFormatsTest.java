@@ -194,7 +194,7 @@ class FilterFormatsTest {
 
     @Test
     void aHeaderThatAsksForTerabytesIsRefused() {
-        server.memory().heapBytes(1 << 20);
+        server.memory().limits().heapBytes(1 << 20);
         byte[] cuckoo = CUCKOO_HEADER.clone();
         Fields.littleEndian(cuckoo).putLong(8, 1 << 29).putLong(24, 4000);
         assertTrue(Ascii.string(raw("CF.LOADCHUNK k 1", cuckoo)).startsWith("-OOM"));
@@ -207,7 +207,7 @@ class FilterFormatsTest {
 
     @Test
     void aValueWithAnExtremeFieldIsRefusedOrWorks() {
-        server.memory().heapBytes(1 << 20);
+        server.memory().limits().heapBytes(1 << 20);
         damage(BLOOM, "BF.MADD k a b c d e f g h i j k l m");
         damage(VALKEY.with(7, 20), "BF.MADD k a b");
         damage(CUCKOO, "CF.INSERT k ITEMS a a a a a", "CF.DEL k a");

@@ -103,7 +103,7 @@ class JsonLimitsTest {
         store(zeros(2000));
         long before = footprintBytes();
         assertEquals("-ERR the JSON value is too large", tester.run("JSON.SET k $[*] " + zeros(20_000)));
-        tester.memory().heapBytes(128 << 20);
+        tester.memory().limits().heapBytes(128 << 20);
         assertEquals("-" + Errors.OUT_OF_MEMORY, tester.run("JSON.SET k $[*] " + zeros(5000)));
         assertEquals(before, footprintBytes());
     }
@@ -147,13 +147,13 @@ class JsonLimitsTest {
     @Test
     void noDocumentOutgrowsTheLimitOfItsNode() {
         store(zeros(1000));
-        tester.memory().defaultLimitBytes(1 << 20);
+        tester.memory().limits().defaultLimitBytes(1 << 20);
         assertEquals("-" + Errors.OUT_OF_MEMORY, tester.run("JSON.SET k $[*] " + zeros(100)));
     }
 
     @Test
     void anEmptyNodeRefusesAStringThatItCouldNotLoadWhenFull() {
-        tester.memory().defaultLimitBytes(3_000_000);
+        tester.memory().limits().defaultLimitBytes(3_000_000);
         String half = "a".repeat(60_000);
         store('"' + half + '"');
         assertEquals("-" + Errors.OUT_OF_MEMORY, tester.run("JSON.STRAPPEND k $ \"" + half + '"'));

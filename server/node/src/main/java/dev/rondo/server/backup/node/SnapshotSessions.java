@@ -186,7 +186,7 @@ public final class SnapshotSessions {
             held.set(slot.index(), slot.role() != Slot.Role.ABSENT);
         }
         NodeMemory memory = databases.memory();
-        long roomBytes = memory.limitBytes() - memory.storedBytes();
+
         return new BackupSourceStatus(
                 cluster == null ? "" : cluster.id(),
                 run,
@@ -196,8 +196,11 @@ public final class SnapshotSessions {
                 held,
                 databases.count(),
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
-                Math.max(0, roomBytes),
-                Math.max(0, node.get().commitMode().diskCapacityBytes() - memory.dataBytes()),
+                memory.policy().roomForDataBytes(),
+                Math.max(
+                        0,
+                        node.get().commitMode().diskCapacityBytes()
+                                - memory.usage().dataBytes()),
                 node.get().commandStats().sum(shard -> shard.evicted));
     }
 }

@@ -86,7 +86,10 @@ public final class GcPacing {
         long leftBytes = pools.stream()
                 .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                 .sum();
-        long triggerBytes = triggerBytes(memory.rules().maxBytes(), memory.usedBytes() + memory.logBytes(), leftBytes);
+        long triggerBytes = triggerBytes(
+                memory.rules().maxBytes(),
+                memory.usage().usedBytes() + memory.usage().logBytes(),
+                leftBytes);
         long wanted = Math.min(heapBytes, (long) ((triggerBytes + heapBytes * RESERVE) / TRIGGER));
         if (Math.abs(wanted - softMaxBytes) > MIN_BYTES / 8) {
             softMaxBytes = wanted;

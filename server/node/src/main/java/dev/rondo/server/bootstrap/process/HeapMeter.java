@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap.process;
 import dev.rondo.runtime.Heap;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.jvm.Sizing;
+import dev.rondo.server.keyspace.MemoryLimits;
 import dev.rondo.server.keyspace.NodeMemory;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
@@ -11,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures how much data the JVM's heap has room for, and passes the limit to {@link NodeMemory}. A JVM with a heap
+ * Measures how much data the JVM's heap has room for, and passes the limit to {@link MemoryLimits}. A JVM with a heap
  * full of data does nothing but collect garbage. The limit prevents this, whatever clients write.
  *
  * <p>Garbage collections leave more memory in use than the memory accounting knows of, such as the JVM's own objects.
@@ -92,11 +93,11 @@ public final class HeapMeter implements AutoCloseable {
      *     clients may have added data since then, and the surplus would seem smaller than it is.
      */
     synchronized void collected(long leftBytes, LongSupplier usedBytes) {
-        long countedBytes = memory.usedBytes(); // first, for the same reason
+        long countedBytes = memory.usage().usedBytes(); // first, for the same reason
         long uncountedBytes = Math.min(leftBytes, usedBytes.getAsLong() - countedBytes);
         surplus[collections++ % COLLECTIONS] = Math.max(assumedSurplus(), uncountedBytes);
         measuredAtNs = runtime.nanoTime();
-        measuredWithBytes = memory.dataBytes();
+        measuredWithBytes = memory.usage().dataBytes();
     }
 
     /**
@@ -104,20 +105,20 @@ public final class HeapMeter implements AutoCloseable {
      * limit that is too low would prevent the collection that corrects it.
      */
     synchronized void forgetOutdated(long nowNs) {
-        long usedBytes = memory.usedBytes();
-        long dataBytes = memory.dataBytes();
+        long usedBytes = memory.usage().usedBytes();
+        long dataBytes = memory.usage().dataBytes();
         boolean isFullWithLittle = usedBytes < heapBytes / 4 && usedBytes > heapBytes * MOST_USED - minSurplus();
-        hasAsked &= memory.isHeapFull();
+        hasAsked &= memory.policy().isHeapFull();
         long pauseNs = !hasAsked && isSurplusLarge() ? CONFIRM_NS : REMEASURE_NS;
         if (measuredWithBytes - dataBytes > Math.max(dataBytes, assumedSurplus())) {
             Arrays.fill(surplus, assumedSurplus());
             measuredWithBytes = 0;
         } else if (isFullWithLittle && nowNs - measuredAtNs >= TRUSTED_NS) {
             surplus[collections % COLLECTIONS] = assumedSurplus(); // the next measurement replaces it
-        } else if (memory.isHeapFull() && nowNs - measuredAtNs >= pauseNs) {
+        } else if (memory.policy().isHeapFull() && nowNs - measuredAtNs >= pauseNs) {
             hasAsked = true;
             measuredAtNs = nowNs;
-            memory.requestPurge();
+            memory.allocator().requestPurge();
         }
     }
 
@@ -129,33 +130,27 @@ public final class HeapMeter implements AutoCloseable {
     void tick(long nowNs) {
         forgetOutdated(nowNs);
         // G1 may measure nothing before the heap is full, so the Raft logs count at once.
-        long surplusBytes = Math.max(minSurplus(), assumedSurplus() + memory.logBytes());
-        hadRoomAtNs = memory.isHeapFull() ? hadRoomAtNs : nowNs;
-        memory.markHeapUnconfirmed(isSurplusLarge() && nowNs - hadRoomAtNs < UNCONFIRMED_NS);
-        memory.heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
-        memory.nominalHeapBytes((long) (heapBytes * MOST_USED) - assumedSurplus());
-        memory.headroomBytes((long) (heapBytes * HEADROOM));
-        memory.defaultLimitBytes(Sizing.dataIn(heapBytes));
-        if (isHeapTheLimit() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
+        long surplusBytes =
+                Math.max(minSurplus(), assumedSurplus() + memory.usage().logBytes());
+        hadRoomAtNs = memory.policy().isHeapFull() ? hadRoomAtNs : nowNs;
+        memory.limits().markHeapUnconfirmed(isSurplusLarge() && nowNs - hadRoomAtNs < UNCONFIRMED_NS);
+        memory.limits().heapBytes((long) (heapBytes * MOST_USED) - surplusBytes);
+        memory.limits().nominalHeapBytes((long) (heapBytes * MOST_USED) - assumedSurplus());
+        memory.limits().headroomBytes((long) (heapBytes * HEADROOM));
+        memory.limits().defaultLimitBytes(Sizing.dataIn(heapBytes));
+        if (memory.policy().isLimitedByHeap() && nowNs - warnedAtNs >= NS_BETWEEN_WARNINGS) {
             warnedAtNs = nowNs;
             log.warn(
                     "The heap of {} MB is nearly full, {} MB of it with data: writes that need memory are refused, or"
                             + " make room as maxmemory-policy says. Give the node more memory, or set maxmemory",
                     heapBytes >> 20,
-                    memory.dataBytes() >> 20);
+                    memory.usage().dataBytes() >> 20);
         }
     }
 
     /** A concurrent collection also leaves all the garbage that fast writes have made meanwhile. */
     private boolean isSurplusLarge() {
         return minSurplus() > 2 * assumedSurplus();
-    }
-
-    private boolean isHeapTheLimit() {
-        if (memory.awaitsMeasurement()) {
-            return false;
-        }
-        return memory.isHeapFull() || memory.rules().maxBytes() == 0 && memory.isOver() && !memory.isCache();
     }
 
     private synchronized long minSurplus() {

@@ -62,13 +62,13 @@ public final class HeapTrimmer {
             nextTrimAtNs = nowNs + Math.max(DELAY_NS, PAUSE_FACTOR * (nowNs - trimBeganAtNs));
             return;
         }
-        long usedBytes = memory.usedBytes();
+        long usedBytes = memory.usage().usedBytes();
         mostUsedBytes = Math.max(mostUsedBytes, usedBytes);
         if (mostUsedBytes - usedBytes < Math.max(MIN_GAIN_BYTES, mostUsedBytes / 2)) {
             keptDataAtNs = nowNs;
         }
         boolean hasLostData = nowNs - keptDataAtNs >= DELAY_NS;
-        if (nowNs - nextTrimAtNs >= 0 && (memory.takePurgeRequest() || hasLostData)) {
+        if (nowNs - nextTrimAtNs >= 0 && (memory.allocator().takePurgeRequest() || hasLostData)) {
             trimBeganAtNs = nowNs;
             nextTrimAtNs = nowNs + DELAY_NS;
             keptDataAtNs = nowNs;

@@ -43,7 +43,7 @@ final class GroupAdmission {
                 .filter(group -> plan.voters(group).contains(self))
                 .mapToLong(group -> statuses.get(group).bytes())
                 .sum();
-        boolean holdsAll = plannedBytes <= keyspace.memory().toleratedBytes();
+        boolean holdsAll = keyspace.memory().policy().mayRefill(plannedBytes);
         long admitted = 0;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             GroupStatus status = statuses.get(group);
@@ -61,11 +61,10 @@ final class GroupAdmission {
     }
 
     /**
-     * Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys. Only the
-     * heap counts: a group above its maxmemory needs replicas too.
+     * Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys.
      */
     long admitAllKeys(GroupStatus status) {
-        long roomBytes = NodeMemory.withTolerance(Math.max(1, keyspace.memory().heapBytes()));
+        long roomBytes = keyspace.memory().policy().maxReplicatedDataBytes();
         if (status.has(self) || status.bytes() <= roomBytes) {
             refusal = null;
             return status.isKnown() ? 1 : 0;
@@ -83,12 +82,7 @@ final class GroupAdmission {
 
     private void reserve(int group, long missingBytes, boolean isRefill) {
         NodeMemory memory = keyspace.memory();
-        // A refusal makes a cache evict only down to its watermark. It evicts the rest once it is a member.
-        // Until then, the heap must hold the group.
-        boolean mayBeginEarly = memory.isCache() && reservations.isEmpty() && missingBytes <= memory.freeBytes();
-        long firstBytes = mayBeginEarly
-                ? Math.min(missingBytes, (memory.limitBytes() - memory.watermarkBytes()) / 2)
-                : missingBytes;
+        long firstBytes = reservations.isEmpty() ? memory.policy().bytesToBeginSync(missingBytes) : missingBytes;
         SyncBudget.Reservation reservation = reservations.get(group);
         if (reservation == null) {
             reservation = memory.syncBudget().tryReserve(firstBytes, !isRefill);

@@ -146,12 +146,12 @@ final class PlanGossip {
     PlacementStatus.Builder status() {
         PlacementSettings now = settings.get();
         GroupPlan plan = newest;
-        long scriptBytes = Math.max(0, memory.storedBytes() - memory.dataBytes());
+
         PlacementStatus.Builder status = PlacementStatus.newBuilder()
                 .setZone(now.zone())
                 .setWeight(now.weight())
-                .setCapacityBytes(Math.max(1, memory.watermarkBytes() - scriptBytes))
-                .setCache(memory.isCache())
+                .setCapacityBytes(memory.policy().replicaCapacityBytes())
+                .setCache(memory.policy().isCache())
                 .setClientAddress(clientAddress)
                 .setAdmitted(admitted)
                 .addAllRemoved(removed)

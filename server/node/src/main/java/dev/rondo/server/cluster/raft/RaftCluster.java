@@ -514,7 +514,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     private void watchDisks(GroupHost running) {
         boolean isDue = ticks % DISK_TICKS == 0;
-        running.measureDisk(databases.memory()::dataBytes, isDue);
+        running.measureDisk(databases.memory().usage()::dataBytes, isDue);
         DiskReport own = diskReport(running);
         if (disks.heard(service.self().id(), own) || isDue) {
             sendToAll(PeerSender.Kind.DISK, own.toBytes());
@@ -525,7 +525,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private DiskReport diskReport(GroupHost running) {
         long maxBytes = databases.memory().rules().maxBytes();
         return running.disk()
-                .report(maxBytes > 0 ? maxBytes : databases.memory().dataBytes());
+                .report(maxBytes > 0 ? maxBytes : databases.memory().usage().dataBytes());
     }
 
     @Override

@@ -49,7 +49,8 @@ public final class DiskCapacity {
     public void measureNow(Path folder, NodeMemory memory) {
         try {
             // Further data is appended once, and a rewrite writes all data again.
-            bytes = Files.getFileStore(folder).getUsableSpace() / 2 + memory.storedBytes() / 2;
+            bytes = Files.getFileStore(folder).getUsableSpace() / 2
+                    + memory.usage().storedBytes() / 2;
         } catch (IOException e) {
             log.debug("The free space of {} is unknown", folder, e);
         }

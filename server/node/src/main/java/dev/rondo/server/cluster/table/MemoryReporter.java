@@ -28,13 +28,13 @@ public final class MemoryReporter {
     }
 
     public MemoryReport report() {
-        long limitBytes = memory.nominalLimitBytes();
+
         MemoryReport report = new MemoryReport(
-                limitBytes,
-                NodeMemory.withTolerance(limitBytes),
+                memory.policy().nominalLimitBytes(),
+                memory.policy().nominalRefillBytes(),
                 refillBytes(),
                 watermarkBytes(),
-                memory.storedBytes(),
+                memory.usage().storedBytes(),
                 evicts(),
                 SlotSizes.of(slot -> keyspace.slot(slot).bytes()),
                 refusedSlots());
@@ -46,25 +46,26 @@ public final class MemoryReporter {
     public boolean hasNews() {
         MemoryReport known = last;
         long stepBytes = known.limitBytes() / NEWS_DIVISOR;
-        return memory.nominalLimitBytes() != known.limitBytes()
+        return memory.policy().nominalLimitBytes() != known.limitBytes()
                 || evicts() != known.evicts()
-                || Math.abs(memory.storedBytes() - known.usedBytes()) > stepBytes
+                || Math.abs(memory.usage().storedBytes() - known.usedBytes()) > stepBytes
                 || Math.abs(watermarkBytes() - known.watermarkBytes()) > stepBytes
                 || Math.abs(refillBytes() - known.refillBytes()) > stepBytes
                 || !refusedSlots().equals(known.refused());
     }
 
     private long refillBytes() {
-        return Math.min(NodeMemory.withTolerance(memory.nominalLimitBytes()), diskBytes.getAsLong());
+        return Math.min(memory.policy().nominalRefillBytes(), diskBytes.getAsLong());
     }
 
     private long watermarkBytes() {
-        return Math.min(Math.min(memory.nominalLimitBytes(), memory.watermarkBytes()), diskBytes.getAsLong());
+        return Math.min(memory.policy().watermarkBytes(), diskBytes.getAsLong());
     }
 
     /** Evictions don't help if the disk is full before the memory. */
     private boolean evicts() {
-        return memory.isCache() && diskBytes.getAsLong() >= memory.watermarkBytes();
+        return memory.policy().isCache()
+                && diskBytes.getAsLong() >= memory.policy().watermarkBytes();
     }
 
     /** A failover may have made this node the primary of a slot that it has refused. */

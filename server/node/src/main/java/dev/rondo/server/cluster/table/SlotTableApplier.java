@@ -5,7 +5,6 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.replication.Replication;
@@ -460,8 +459,7 @@ public final class SlotTableApplier {
 
     /** Old entries only save traffic in a later sync. They must not take the room of replicas or writes. */
     private void clearRemainsAboveWatermark() {
-        NodeMemory memory = states.keyspace().memory();
-        if (memory.storedBytes() <= memory.watermarkBytes()) {
+        if (states.keyspace().memory().policy().mayKeepOldEntries()) {
             return;
         }
         for (int index = 0; index < SlotTable.SLOTS; index++) {

@@ -144,7 +144,7 @@ final class TransactionParticipant {
             groups.send(coordinator, TransactionCodec.encode(new TransactionMessage.Refused(request.id(), refusal)));
             return;
         }
-        boolean isFull = locks.all().stream().anyMatch(memory::isExhausted);
+        boolean isFull = locks.all().stream().anyMatch(slot -> memory.policy().isExhausted(slot.index()));
         byte[] answer = TransactionCodec.encode(
                 new TransactionMessage.Reserved(request.id(), group, isFull, reservations, requireNonNull(copies)));
         slots.await(() -> groups.send(coordinator, answer), () -> {});

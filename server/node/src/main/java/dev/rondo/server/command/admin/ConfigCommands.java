@@ -231,8 +231,8 @@ public final class ConfigCommands {
         node.commandStats().reset();
         node.errorStats().reset();
         node.observers().load().resetSlots();
-        node.databases().memory().resetExceeded();
-        node.databases().memory().slabs().compactor().resetStats();
+        node.databases().memory().eviction().resetExceeded();
+        node.databases().memory().allocator().slabs().compactor().resetStats();
         node.storage().snapshots().resetStarts();
         node.storage().aof().rewrites().resetStarts();
         parts.network().reset();

@@ -92,7 +92,7 @@ public final class MemoryCommands {
     }
 
     private void purge(Call call) {
-        call.databases().memory().slabs().compactor().request();
+        call.databases().memory().allocator().slabs().compactor().request();
         call.reply().ok();
     }
 
@@ -125,10 +125,10 @@ public final class MemoryCommands {
         String finding = "Nothing is wrong with the memory of this node.\n";
         if (keys() == 0) {
             finding = "This node holds no keys, so there is nothing to look into.\n";
-        } else if (memory.isFull()) {
-            finding = "The data has reached the limit of " + (memory.limitBytes() >> 20)
+        } else if (memory.policy().isFull()) {
+            finding = "The data has reached the limit of " + (memory.policy().limitBytes() >> 20)
                     + " MB, and maxmemory-policy finds nothing to evict. Delete keys, or give the node more memory.\n";
-        } else if (memory.isOverfull()) {
+        } else if (memory.policy().isOverTolerance()) {
             finding = "The data exceeds the limit, and eviction has not caught up yet.\n";
         } else if (allocator.gapBytes() > Math.max(NOTABLE_GAP_BYTES, allocator.allocated() / 10)) {
             finding = "Removed keys have left gaps of " + (allocator.gapBytes() >> 20)
@@ -138,7 +138,7 @@ public final class MemoryCommands {
     }
 
     private static String pools(Call call) {
-        Slabs slabs = call.databases().memory().slabs();
+        Slabs slabs = call.databases().memory().allocator().slabs();
         StringBuilder text = new StringBuilder("Slabs. Bytes of records, of the slabs in use, and of all slabs:\n");
         text.append(slabs.liveBytes() + ", " + slabs.activeBytes() + ", " + slabs.residentBytes() + "\n");
         text.append("The pools of the JVM. Bytes used, committed and at most:\n");
@@ -203,7 +203,7 @@ public final class MemoryCommands {
         long processBytes = runtime.process().residentBytes();
         long used = stats.used();
         long keys = keys();
-        long peak = Math.max(used, call.databases().memory().peakBytes());
+        long peak = Math.max(used, call.databases().memory().usage().peakBytes());
         ReplyWriter reply = call.reply();
         int mark = reply.mark();
         Fields fields = new Fields(reply);

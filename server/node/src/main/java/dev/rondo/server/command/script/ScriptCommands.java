@@ -125,7 +125,7 @@ public final class ScriptCommands {
         if (known != null) {
             return known;
         }
-        if (call.databases().memory().lacksHeap()) {
+        if (!call.databases().memory().policy().mayScriptsGrow()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
         call.requireWorkingRoom(BYTES_PER_SOURCE_BYTE * body.length);

@@ -248,7 +248,7 @@ public final class NodeInfo {
         NodeMemory memory = node.get().databases().memory();
         EvictionRules rules = memory.rules();
         long used = stats.used();
-        long peak = Math.max(memory.peakBytes(), used);
+        long peak = Math.max(memory.usage().peakBytes(), used);
         long resident = runtime.process().residentBytes();
         long heap = runtime.heap().usedBytes();
         ScriptLanes scripts = node.get().scripts();
@@ -266,9 +266,9 @@ public final class NodeInfo {
                 .bytes("jvm_heap_committed", runtime.heap().committedBytes())
                 .bytes("maxmemory", rules.maxBytes())
                 .field("maxmemory_policy", rules.policy().redisName())
-                .bytes("stored_memory", memory.storedBytes())
-                .bytes("memory_limit", memory.limitBytes())
-                .bytes("memory_watermark", memory.watermarkBytes())
+                .bytes("stored_memory", memory.usage().storedBytes())
+                .bytes("memory_limit", memory.policy().limitBytes())
+                .bytes("memory_watermark", memory.policy().watermarkBytes())
                 .bytes("used_memory_lua", scripts.memoryBytes())
                 .field("used_memory_vm_eval", scripts.memoryBytes())
                 .field("used_memory_vm_functions", scripts.functions().memoryBytes())
@@ -284,13 +284,15 @@ public final class NodeInfo {
                 .field("evicted_scripts", scripts.cache().evicted())
                 .field("number_of_functions", scripts.functions().functionCount())
                 .field("number_of_libraries", scripts.functions().all().size())
-                .field("mem_not_counted_for_evict", stats.used() - Math.min(stats.used(), memory.storedBytes()))
+                .field(
+                        "mem_not_counted_for_evict",
+                        stats.used() - Math.min(stats.used(), memory.usage().storedBytes()))
                 .field("mem_clients_normal", stats.clients())
                 .field("mem_replication_backlog", 0)
                 .field("mem_aof_buffer", node.get().storage().aof().unwrittenBytes())
-                .field("lazyfree_pending_objects", memory.lazyFree().pendingKeys())
+                .field("lazyfree_pending_objects", memory.allocator().lazyFree().pendingKeys())
                 .field("lazyfreed_objects", commandStats().sum(shard -> shard.lazilyFreed));
-        allocator(text, AllocatorStats.of(stats, memory), memory.slabs(), resident);
+        allocator(text, AllocatorStats.of(stats, memory), memory.allocator().slabs(), resident);
     }
 
     private static void allocator(InfoText text, AllocatorStats stats, Slabs slabs, long processBytes) {
@@ -384,7 +386,8 @@ public final class NodeInfo {
         CommandStats stats = commandStats();
         TrackingTable tracking = node.get().databases().tracking();
         NodeMemory memory = node.get().databases().memory();
-        Compactor compactor = node.get().databases().memory().slabs().compactor();
+        Compactor compactor =
+                node.get().databases().memory().allocator().slabs().compactor();
         text.field("total_connections_received", network.connectionsReceived.sum())
                 .field("total_commands_processed", stats.sum(shard -> shard.processed))
                 .field("instantaneous_ops_per_sec", Math.round(commands.mean()))
@@ -404,8 +407,8 @@ public final class NodeInfo {
                         node.get().databases().memory().quarantined().keys())
                 .field("evicted_keys", stats.sum(shard -> shard.evicted))
                 .field("evicted_clients", network.clientsEvicted.sum())
-                .field("total_eviction_exceeded_time", memory.exceededInAllMs())
-                .field("current_eviction_exceeded_time", memory.exceededForMs())
+                .field("total_eviction_exceeded_time", memory.eviction().exceededInAllMs())
+                .field("current_eviction_exceeded_time", memory.eviction().exceededForMs())
                 .field("keyspace_hits", stats.sum(shard -> shard.hits))
                 .field("keyspace_misses", stats.sum(shard -> shard.misses))
                 .field("pubsub_channels", broker.count(Kind.CHANNEL))

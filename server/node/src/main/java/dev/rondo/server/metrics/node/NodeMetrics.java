@@ -130,9 +130,18 @@ public final class NodeMetrics {
         MemoryStats memory = MemoryStats.of(node);
         AllocatorStats allocator = AllocatorStats.of(memory, use);
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
-                .gauge("rondo_memory_stored_bytes", "The data that counts for the limit", use.storedBytes())
-                .gauge("rondo_memory_limit_bytes", "maxmemory, or what the heap can hold", use.limitBytes())
-                .gauge("rondo_memory_is_cache", "Whether the node evicts keys to make room", use.isCache())
+                .gauge(
+                        "rondo_memory_stored_bytes",
+                        "The data that counts for the limit",
+                        use.usage().storedBytes())
+                .gauge(
+                        "rondo_memory_limit_bytes",
+                        "maxmemory, or what the heap can hold",
+                        use.policy().limitBytes())
+                .gauge(
+                        "rondo_memory_is_cache",
+                        "Whether the node evicts keys to make room",
+                        use.policy().isCache())
                 .counter(
                         "rondo_syncs_refused",
                         "Syncs and merges refused for lack of memory",
@@ -145,7 +154,7 @@ public final class NodeMetrics {
                 .counter(
                         "rondo_memory_moved_keys",
                         "Keys that compaction has moved",
-                        use.slabs().compactor().hits());
+                        use.allocator().slabs().compactor().hits());
     }
 
     private void keys(Metrics metrics) {

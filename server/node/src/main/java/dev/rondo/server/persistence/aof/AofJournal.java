@@ -81,9 +81,6 @@ public final class AofJournal implements Journal, BaseListener {
     /** The version of a DEL for a key that only the next base file has. It is older than every write too. */
     static final long LEFT_OUT = 2;
 
-    /** The array of a payload doubles while it grows, and is then copied. */
-    private static final int MEMORY_PER_PAYLOAD_BYTE = 4;
-
     /** A larger collection is compressed, because it must fit into one argument of a command. */
     private static final long MAX_UNCOMPRESSED_BYTES = 64L << 20;
 
@@ -266,7 +263,7 @@ public final class AofJournal implements Journal, BaseListener {
     /** Leaves a huge value to the next base file. A restart would have its commands in memory beside the value. */
     @Override
     public void arrived(Slot slot, byte[] key) {
-        long maxBytes = Math.min(MAX_UNCOMPRESSED_BYTES, slot.memory().spareBytes() / MEMORY_PER_PAYLOAD_BYTE);
+        long maxBytes = Math.min(MAX_UNCOMPRESSED_BYTES, slot.memory().policy().maxAofPayloadBytes());
         if (!log.isOn() || Footprint.of(Objects.requireNonNull(slot.find(key))) <= maxBytes) {
             replaced(slot, 0, List.of(key));
             return;

@@ -243,7 +243,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
                 throw new RdbFormatException("a key that occurs twice");
             }
             Entry entry = slot.add(key, item.value);
-            databases.memory().added(entry, nowMs);
+            databases.memory().eviction().added(entry, nowMs);
             if (item.expireAtMs >= 0) {
                 slot.setExpiry(entry, item.expireAtMs);
             }

@@ -55,7 +55,8 @@ public final class Sentinel {
     /** Creates the handler of the port for one event loop. */
     public RequestHandler newHandler(Node node) {
         SentinelAccess access = new SentinelAccess(node, config.get(Config.SENTINEL_PASSWORD));
-        return new SentinelHandler(this, command, access, node.databases().memory());
+        return new SentinelHandler(
+                this, command, access, node.databases().memory().reservations());
     }
 
     private SentinelView look(@Nullable Member lastPrimary) {

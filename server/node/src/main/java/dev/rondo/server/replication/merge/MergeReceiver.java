@@ -4,7 +4,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.protocol.ReplacedKeys;
@@ -108,17 +107,9 @@ public final class MergeReceiver {
         refused.keySet().removeIf(sender -> sender.node.equals(gone));
     }
 
-    /**
-     * Whether the owners of the slot can store another value. A cache is usually a little above its limit. A key that
-     * it must keep gets in even then, as it would from a client, and other keys are evicted for it.
-     */
+    /** Whether the owners of the slot can store another value. */
     private static boolean hasRoom(Slot slot, KeyState state) {
-        NodeMemory memory = slot.memory();
-        boolean displacesOthers = memory.mayEvict() && !isEvictable(slot, state);
-        return !memory.isFull()
-                && (!memory.isOverfull() || displacesOthers)
-                && !memory.hasFullReplica(slot)
-                && memory.mayGrowBy(0);
+        return slot.memory().policy().mayMergeKey(slot.index(), isEvictable(slot, state));
     }
 
     private static boolean isEvictable(Slot slot, KeyState state) {

@@ -53,9 +53,11 @@ public final class RefusedSyncs {
             log.warn(
                     "This node has no room for a replica of slot {}, and perhaps of others: {} of {} MB are in use. {}",
                     slot.index(),
-                    memory.storedBytes() >> 20,
-                    memory.limitBytes() >> 20,
-                    memory.isCache() ? "Keys are evicted for them" : "Add a node, or raise this node's memory limit");
+                    memory.usage().storedBytes() >> 20,
+                    memory.policy().limitBytes() >> 20,
+                    memory.policy().isCache()
+                            ? "Keys are evicted for them"
+                            : "Add a node, or raise this node's memory limit");
         }
         return room;
     }
@@ -100,7 +102,7 @@ public final class RefusedSyncs {
 
     /** The slots that the planner should give to other nodes, as a new set. */
     public synchronized BitSet hopeless() {
-        long latestNs = nanoTime.getAsLong() - (memory.isCache() ? EVICTION_NS : 0);
+        long latestNs = nanoTime.getAsLong() - (memory.policy().isCache() ? EVICTION_NS : 0);
         BitSet slots = new BitSet();
         bySlot.forEach((slot, refusal) -> slots.set(slot, refusal.atNs - latestNs <= 0));
         return slots;

@@ -30,26 +30,26 @@ class HeapMeterTest {
     /** Small values count the same with every collector. */
     private void growTo(int megabytes) {
         byte[] value = new byte[10_000];
-        while (memory.dataBytes() < (long) megabytes * MB) {
-            slot.add(Ascii.decimal(memory.dataBytes()), value);
+        while (memory.usage().dataBytes() < (long) megabytes * MB) {
+            slot.add(Ascii.decimal(memory.usage().dataBytes()), value);
         }
     }
 
     @Test
     void beforeTheFirstCollectionThereIsRoomForTheNodeItself() {
         hold(59);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
         hold(61);
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
     }
 
     @Test
     void withoutMaxmemoryTheDataLeavesRoomForTheCollector() {
         hold(49);
-        assertFalse(memory.isOver());
+        assertFalse(memory.policy().isOverLimit());
         assertEquals(0, memory.syncBudget().roomBytes(true));
         hold(51);
-        assertTrue(memory.isOver());
+        assertTrue(memory.policy().isOverLimit());
     }
 
     @Test
@@ -58,35 +58,35 @@ class HeapMeterTest {
             meter.collected(10 * MB, () -> 60 * MB);
         }
         meter.tick();
-        assertEquals(60 * MB, memory.heapBytes());
+        assertEquals(60 * MB, memory.policy().maxImportedBytes());
     }
 
     @Test
     void aSmallHeapIsFullAtOnceAndNotAtTheNextTick() {
         hold(1);
         growTo(61);
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
     }
 
     @Test
     void theRaftLogsTakeRoomBeforeTheyAreMeasured() {
-        memory.logBytes(10 * MB);
+        memory.usage().logBytes(10 * MB);
         hold(49);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
         hold(51);
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
     }
 
     @Test
     void aLowMeasurementDoesNotTakeTheRoomOfTheNodeItself() {
         hold(59);
         measureThreeTimes(40);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
         hold(61);
-        assertTrue(memory.isHeapFull());
-        assertTrue(memory.isOver());
+        assertTrue(memory.policy().isHeapFull());
+        assertTrue(memory.policy().isOverLimit());
         hold(59);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
     }
 
     @Test
@@ -96,12 +96,12 @@ class HeapMeterTest {
         meter.collected(Long.MAX_VALUE, () -> 95L * MB);
         meter.collected(Long.MAX_VALUE, () -> 90L * MB);
         meter.tick();
-        assertFalse(memory.isHeapFull(), "two collections may have left garbage");
+        assertFalse(memory.policy().isHeapFull(), "two collections may have left garbage");
         meter.collected(Long.MAX_VALUE, () -> 99L * MB);
         meter.tick();
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
         hold(50);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
     }
 
     private void measureThreeTimes(int megabytes) {
@@ -117,35 +117,35 @@ class HeapMeterTest {
         measureThreeTimes(95);
         meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
         hold(45);
-        assertTrue(memory.isHeapFull(), "time alone changes nothing while there is much data");
+        assertTrue(memory.policy().isHeapFull(), "time alone changes nothing while there is much data");
         hold(0);
         hold(55);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
     }
 
     @Test
     void onlyAFullHeapIsMeasuredAgainAfterSomeTime() {
         hold(45);
         meter.forgetOutdated(System.nanoTime() + HeapMeter.REMEASURE_NS);
-        assertFalse(memory.takePurgeRequest());
+        assertFalse(memory.allocator().takePurgeRequest());
 
         measureThreeTimes(95);
-        assertFalse(memory.takePurgeRequest());
+        assertFalse(memory.allocator().takePurgeRequest());
         long laterNs = System.nanoTime() + HeapMeter.REMEASURE_NS;
         meter.forgetOutdated(laterNs);
-        assertTrue(memory.takePurgeRequest());
+        assertTrue(memory.allocator().takePurgeRequest());
         meter.forgetOutdated(laterNs);
-        assertFalse(memory.takePurgeRequest());
+        assertFalse(memory.allocator().takePurgeRequest());
     }
 
     @Test
     void anOldMeasurementDoesNotKeepANearlyEmptyNodeFull() {
         hold(1);
         measureThreeTimes(95);
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
         meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
         meter.tick();
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
     }
 
     @Test
@@ -154,30 +154,30 @@ class HeapMeterTest {
         measureThreeTimes(95);
         meter.forgetOutdated(System.nanoTime() + HeapMeter.TRUSTED_NS);
         meter.tick();
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
         meter.collected(Long.MAX_VALUE, () -> 95L * MB);
         meter.tick();
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
     }
 
     @Test
     void theSurplusDoesNotGoWithTheBuffersOfClients() {
         hold(1);
-        memory.other(40 * MB);
+        memory.usage().otherBytes(40 * MB);
         measureThreeTimes(91);
-        memory.other(0);
+        memory.usage().otherBytes(0);
         meter.tick();
         hold(40);
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
     }
 
     @Test
     void theSurplusGoesWithTheDataEvenIfClientsTakeItsPlace() {
         hold(45);
         measureThreeTimes(95);
-        memory.other(45 * MB);
+        memory.usage().otherBytes(45 * MB);
         hold(0);
-        assertFalse(memory.isHeapFull());
+        assertFalse(memory.policy().isHeapFull());
     }
 
     @Test
@@ -185,13 +185,13 @@ class HeapMeterTest {
         for (int i = 0; i < 3; i++) {
             hold(20);
             meter.collected(Long.MAX_VALUE, () -> {
-                long usedBytes = memory.usedBytes() + 40 * MB;
+                long usedBytes = memory.usage().usedBytes() + 40 * MB;
                 hold(40);
                 return usedBytes;
             });
         }
         hold(46);
-        assertTrue(memory.isHeapFull());
+        assertTrue(memory.policy().isHeapFull());
     }
 
     @Test
@@ -201,9 +201,9 @@ class HeapMeterTest {
         }
         hold(40);
         meter.forgetOutdated(System.nanoTime() + HeapMeter.CONFIRM_NS);
-        assertTrue(memory.takePurgeRequest());
+        assertTrue(memory.allocator().takePurgeRequest());
         meter.forgetOutdated(System.nanoTime() + 3 * HeapMeter.CONFIRM_NS);
-        assertFalse(memory.takePurgeRequest());
+        assertFalse(memory.allocator().takePurgeRequest());
     }
 
     @Test
@@ -214,10 +214,10 @@ class HeapMeterTest {
         }
         long nowNs = System.nanoTime();
         meter.tick(nowNs);
-        assertTrue(memory.awaitsMeasurement());
+        assertTrue(memory.policy().awaitsMeasurement());
 
         meter.tick(nowNs + HeapMeter.UNCONFIRMED_NS);
-        assertTrue(memory.isHeapFull());
-        assertFalse(memory.awaitsMeasurement());
+        assertTrue(memory.policy().isHeapFull());
+        assertFalse(memory.policy().awaitsMeasurement());
     }
 }

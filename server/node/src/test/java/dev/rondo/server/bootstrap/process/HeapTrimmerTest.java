@@ -32,7 +32,7 @@ class HeapTrimmerTest {
 
     /** Holds data for some time, and returns the number of trims so far. */
     private int hold(long megabytes, int seconds) {
-        memory.other(megabytes * MB);
+        memory.usage().otherBytes(megabytes * MB);
         for (int i = 0; i < 10 * seconds; i++) {
             nowNs += TICK_NS;
             trimmer.tick(nowNs);
@@ -52,10 +52,10 @@ class HeapTrimmerTest {
 
     @Test
     void requestsAreServedButNeverMoreThanOneInTenSeconds() {
-        memory.requestPurge();
+        memory.allocator().requestPurge();
         assertEquals(1, hold(0, 1));
-        memory.requestPurge();
-        memory.requestPurge();
+        memory.allocator().requestPurge();
+        memory.allocator().requestPurge();
         assertEquals(1, hold(0, 8));
         assertEquals(2, hold(0, 60));
     }
@@ -63,9 +63,9 @@ class HeapTrimmerTest {
     @Test
     void aLongTrimIsFollowedByALongPause() {
         trimNs = 20_000_000_000L;
-        memory.requestPurge();
+        memory.allocator().requestPurge();
         hold(1000, 1);
-        memory.requestPurge();
+        memory.allocator().requestPurge();
         assertEquals(1, hold(1000, 190));
         assertEquals(2, hold(1000, 20));
     }
@@ -73,7 +73,7 @@ class HeapTrimmerTest {
     @Test
     void dataThatGoesDuringATrimCausesAnother() {
         trimNs = 1_000_000_000;
-        memory.requestPurge();
+        memory.allocator().requestPurge();
         hold(1000, 1);
         assertEquals(2, hold(0, 30));
     }

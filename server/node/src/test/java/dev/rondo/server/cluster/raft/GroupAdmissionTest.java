@@ -19,8 +19,8 @@ class GroupAdmissionTest {
 
     @Test
     void aNodeAdmitsOnlyTheGroupsThatFitBelowItsWatermark() {
-        keyspace.memory().heapBytes(10_000);
-        long watermarkBytes = keyspace.memory().watermarkBytes();
+        keyspace.memory().limits().heapBytes(10_000);
+        long watermarkBytes = keyspace.memory().policy().watermarkBytes();
         List<GroupStatus> groups = Collections.nCopies(
                 SlotGroups.GROUPS, new GroupStatus(List.of(1L), List.of(), List.of(1L), watermarkBytes / 3));
 
@@ -32,14 +32,14 @@ class GroupAdmissionTest {
     @Test
     void onlyTheHeapKeepsANodeOutOfAReplicatedServer() {
         GroupStatus group = new GroupStatus(List.of(1L), List.of(), List.of(1L), 5000);
-        keyspace.memory().defaultLimitBytes(1000);
-        keyspace.memory().heapBytes(3200);
+        keyspace.memory().limits().defaultLimitBytes(1000);
+        keyspace.memory().limits().heapBytes(3200);
         assertEquals(0, admission.admitAllKeys(group));
         assertEquals(
                 "The node can't become a replica: the keys take 5000 bytes, and its heap has room for 3300.",
                 admission.refusal());
 
-        keyspace.memory().heapBytes(10_000);
+        keyspace.memory().limits().heapBytes(10_000);
         assertEquals(1, admission.admitAllKeys(group));
         assertNull(admission.refusal());
     }

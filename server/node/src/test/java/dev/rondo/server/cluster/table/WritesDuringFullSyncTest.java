@@ -165,22 +165,22 @@ class WritesDuringFullSyncTest {
         NodeMemory memory = replica.keyspace.memory();
         MemoryReporter reporter =
                 new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs(), () -> Long.MAX_VALUE);
-        memory.heapBytes(bytes + 100);
+        memory.limits().heapBytes(bytes + 100);
         beginFullSync();
         for (int i = 0; i < 200; i++) {
             nowNs += 50 * MS;
             step();
             replica.roles.requestMissing();
         }
-        assertEquals(0, memory.dataBytes());
+        assertEquals(0, memory.usage().dataBytes());
         assertEquals(1, memory.syncBudget().refusals());
         assertTrue(reporter.report().refused().get(SLOT));
 
-        memory.heapBytes(2 * bytes);
+        memory.limits().heapBytes(2 * bytes);
         finishCopy(steps -> {});
         assertFalse(reporter.report().refused().get(SLOT));
         assertEquals(
-                memory.watermarkBytes() - memory.storedBytes(),
+                memory.policy().watermarkBytes() - memory.usage().storedBytes(),
                 memory.syncBudget().roomBytes(true));
     }
 
@@ -201,11 +201,11 @@ class WritesDuringFullSyncTest {
         publish(3, List.of(primary.id()));
         NodeMemory memory = replica.keyspace.memory();
         replica.roles.requestMissing();
-        assertTrue(memory.dataBytes() > 0);
+        assertTrue(memory.usage().dataBytes() > 0);
 
-        memory.heapBytes(memory.dataBytes());
+        memory.limits().heapBytes(memory.usage().dataBytes());
         replica.roles.requestMissing();
-        assertEquals(0, memory.dataBytes());
+        assertEquals(0, memory.usage().dataBytes());
     }
 
     @Test
@@ -350,7 +350,7 @@ class WritesDuringFullSyncTest {
     }
 
     private void syncAValueThatIsTooLargeForTheAof() {
-        replica.keyspace.memory().defaultLimitBytes(5L * LARGE.length());
+        replica.keyspace.memory().limits().defaultLimitBytes(5L * LARGE.length());
         write("SET " + KEY_OF_SLOT + " " + LARGE);
         beginFullSync();
         finishCopy(steps -> {});

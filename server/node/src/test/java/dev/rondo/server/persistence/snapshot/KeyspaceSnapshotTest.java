@@ -124,11 +124,11 @@ class KeyspaceSnapshotTest {
         FullCache(int valueBytes) {
             this.valueBytes = valueBytes;
             NodeMemory memory = databases.memory();
-            while (memory.storedBytes() < BYTES) {
+            while (memory.usage().storedBytes() < BYTES) {
                 add(keys++);
             }
-            memory.heapBytes(memory.storedBytes());
-            memory.headroomBytes(HEADROOM_BYTES);
+            memory.limits().heapBytes(memory.usage().storedBytes());
+            memory.limits().headroomBytes(HEADROOM_BYTES);
         }
 
         void replaceOldest() {

@@ -204,9 +204,9 @@ class SlotSnapshotTest {
         add(0, 10, 1);
         SlotSnapshot snapshot = new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account);
         slot.clear();
-        assertEquals(0, slot.memory().lazyFree().pendingKeys());
+        assertEquals(0, slot.memory().allocator().lazyFree().pendingKeys());
         snapshot.drop();
-        assertEquals(10, slot.memory().lazyFree().pendingKeys());
+        assertEquals(10, slot.memory().allocator().lazyFree().pendingKeys());
     }
 
     @Test

@@ -105,7 +105,7 @@ class StreamCommandsTest {
             nodes.nowMs += 10_000;
             run("XADD {t} IDMP p" + i + " i MAXLEN 1 * f v");
         }
-        assertTrue(nodes.primary.memory().dataBytes() < 20_000);
+        assertTrue(nodes.primary.memory().usage().dataBytes() < 20_000);
     }
 
     @ParameterizedTest

@@ -143,7 +143,7 @@ final class DumpCommands {
         EvictionRules rules = call.databases().memory().rules();
         boolean countsUses = rules.policy().countsUses();
         if (countsUses && options.frequency >= 0) {
-            entry.lruField(rules.fieldOfFrequency((int) options.frequency, call.nowMs()));
+            call.databases().memory().eviction().setFrequency(entry, (int) options.frequency, call.nowMs());
         } else if (!countsUses && options.idleSeconds > 0) {
             entry.lruField(LruLfuClock.ofTime(call.nowMs()) - (int) Math.min(options.idleSeconds, Integer.MAX_VALUE));
         }

@@ -154,7 +154,7 @@ final class KeyCommands {
             return;
         }
         if (!same) {
-            call.databases().memory().modified(source, call.nowMs());
+            call.databases().memory().eviction().modified(source, call.nowMs());
             Slot target = call.slotOf(to);
             DataType<?> former = call.typeOf(target, to);
             Object value = valueToMove(source);
@@ -228,7 +228,7 @@ final class KeyCommands {
             call.reply().integer(0);
             return;
         }
-        call.databases().memory().modified(source, call.nowMs());
+        call.databases().memory().eviction().modified(source, call.nowMs());
         Slot target = slotIn(call, database, key);
         Object value = valueToMove(source);
         call.remove(call.slotOf(key), key);

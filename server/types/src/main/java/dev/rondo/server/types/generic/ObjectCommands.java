@@ -96,7 +96,7 @@ final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is not selected, access frequency not tracked." + AFTER_A_SWITCH);
         }
-        call.reply().integer(rules.frequency(entry.lruField(), call.nowMs()));
+        call.reply().integer(call.databases().memory().eviction().frequency(entry, call.nowMs()));
     }
 
     private static void idleTime(Call call) {

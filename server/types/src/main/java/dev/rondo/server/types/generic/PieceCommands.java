@@ -165,7 +165,7 @@ public final class PieceCommands {
 
     /** The gates have admitted only the memory of the pieces, and compressed ones can stand for much more. */
     private static void requireGrowth(Call call, long bytes) {
-        if (bytes > 0 && !call.mustObey() && call.databases().memory().isOverfull()) {
+        if (bytes > 0 && !call.mustObey() && !call.databases().memory().policy().mayExpandPieces()) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
         call.requireRoom(Math.max(0, bytes));

@@ -177,7 +177,9 @@ final class BitmapCommands {
         } else {
             call.requireRoom(StringValue.storedBytes(length));
             Object result = StringValue.padded(
-                    StringValue.EMPTY, length, call.databases().memory().chunks());
+                    StringValue.EMPTY,
+                    length,
+                    call.databases().memory().allocator().chunks());
             Bitmap.combine(operation, operands, StringValue.view(result));
             call.set(target, result);
             call.event(EventClass.STRING, "set", target);

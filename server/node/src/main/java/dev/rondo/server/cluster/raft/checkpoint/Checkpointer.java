@@ -76,10 +76,10 @@ public final class Checkpointer {
     public void tick(RaftNode node, IntPredicate awaitsVoter) {
         long usedBytes =
                 IntStream.range(0, SlotGroups.GROUPS).mapToLong(logBytes::get).sum();
-        databases.memory().logBytes(usedBytes);
+        databases.memory().usage().logBytes(usedBytes);
         RaftLogBudget budget =
                 heapBudget.forMaxmemory(databases.memory().rules().maxBytes());
-        boolean mayAwait = budget.mayAwaitVoters(databases.memory().heapRoomBytes());
+        boolean mayAwait = budget.mayAwaitVoters(databases.memory().policy().roomForRaftLogsBytes());
         long[] maxBytes = new long[SlotGroups.GROUPS];
         Arrays.setAll(
                 maxBytes,

@@ -45,11 +45,12 @@ final class DeletedData {
     /** A measurement reads all slots, so it waits until the changes matter. */
     private void measureIfChanged() {
         NodeMemory memory = keyspace.memory();
-        long changedBytes = Math.abs(memory.dataBytes() - seenDataBytes) + Math.abs(memory.logBytes() - seenLogBytes);
+        long changedBytes = Math.abs(memory.usage().dataBytes() - seenDataBytes)
+                + Math.abs(memory.usage().logBytes() - seenLogBytes);
         if (changedBytes > maxBytes / SlotGroups.GROUPS || changedBytes > 0 && ++skipped > MAX_SKIPPED) {
             skipped = 0;
-            seenDataBytes = memory.dataBytes();
-            seenLogBytes = memory.logBytes();
+            seenDataBytes = memory.usage().dataBytes();
+            seenLogBytes = memory.usage().logBytes();
             Arrays.setAll(presentBytes, this::bytesOf);
         }
     }

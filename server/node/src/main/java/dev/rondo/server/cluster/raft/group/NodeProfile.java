@@ -1,6 +1,6 @@
 package dev.rondo.server.cluster.raft.group;
 
-import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.keyspace.MemoryPolicy;
 
 /**
  * What the {@link GroupPlanner} must know of a node.
@@ -15,6 +15,6 @@ public record NodeProfile(String zone, int weight, long capacityBytes, boolean i
 
     /** The size of all groups when writes have filled the node. */
     long fullBytes() {
-        return NodeMemory.withTolerance(capacityBytes / NodeMemory.WATERMARK_PERCENT * 100);
+        return MemoryPolicy.fullBytesAt(capacityBytes);
     }
 }

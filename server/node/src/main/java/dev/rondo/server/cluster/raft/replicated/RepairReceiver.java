@@ -53,9 +53,6 @@ final class RepairReceiver {
     /** An answer is given up after so many ticks without a piece, which is five seconds. */
     private static final int MAX_SILENT_TICKS = 50;
 
-    /** The writes that are held back may take this part of the free heap. */
-    static final int HELD_SHARE = 4;
-
     /** The pause after a failed answer doubles up to so many ticks, which is five minutes. */
     private static final int MAX_PAUSE_TICKS = 3000;
 
@@ -151,7 +148,7 @@ final class RepairReceiver {
         }
         present.held.add(unit);
         present.heldBytes += ObjectSize.ofArray(unit.length);
-        if (present.heldBytes > databases.memory().clientLimitBytes() / HELD_SHARE) {
+        if (present.heldBytes > databases.memory().policy().maxHeldForRepairBytes()) {
             logger.warn("A repair starts again, because {} bytes of writes have waited for it", present.heldBytes);
             end();
         }
@@ -243,7 +240,8 @@ final class RepairReceiver {
             long bytes = key.values().stream()
                     .mapToLong(LogRecord.ValueHeader::sizeBytes)
                     .sum();
-            if (bytes > Math.max(Quarantine.MAX_KEPT_BYTES, databases.memory().clientLimitBytes() / 2)) {
+            if (bytes > Quarantine.MAX_KEPT_BYTES
+                    && !databases.memory().policy().mayKeepOldValue(bytes)) {
                 NamedSlots.forEachEntry(databases, key.name(), (slot, entry) -> {
                     if (Quarantine.valueOf(entry) == null) {
                         Value unknown =

@@ -50,9 +50,6 @@ final class RepairSender {
     /** Some values are copied under the locks. An answer leaves out the keys beyond this size. */
     private static final int MAX_COPIED_BYTES = 16 << 20;
 
-    /** The writes during an answer may take this part of the free heap. That is half of what a replica holds back. */
-    private static final int WRITES_SHARE = 2 * RepairReceiver.HELD_SHARE;
-
     private record Answer(long offset, Set<Key> names) {}
 
     private final Databases databases;
@@ -124,7 +121,7 @@ final class RepairSender {
             NamedSlots.locked(databases, names, all -> append(serving, freeze(names)));
             answers.put(from, new Answer(log.offset(), names));
             if (!unsent.isEmpty()) {
-                log.limitWrites(databases.memory().clientLimitBytes() / WRITES_SHARE);
+                log.limitWrites(databases.memory().policy().maxWrittenDuringRepairBytes());
             }
         }
     }

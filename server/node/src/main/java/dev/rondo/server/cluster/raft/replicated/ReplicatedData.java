@@ -142,7 +142,7 @@ public final class ReplicatedData implements GroupData {
 
     @Override
     public long bytes(int group) {
-        return parts.databases().memory().dataBytes();
+        return parts.databases().memory().usage().dataBytes();
     }
 
     @Override
@@ -154,7 +154,7 @@ public final class ReplicatedData implements GroupData {
     public void tick(RaftNode node, IntPredicate awaitsVoter) {
         node.later(() -> machine.tick(node));
         chores.tick();
-        node.logBytes().thenAccept(sizes -> parts.databases().memory().logBytes(sizes[GROUP]));
+        node.logBytes().thenAccept(sizes -> parts.databases().memory().usage().logBytes(sizes[GROUP]));
         GroupStore.Size size = node.storedLog();
         long times = Math.max(size.bytes() / Math.max(minLogBytes, bytes(GROUP)), size.entries() / MAX_LOG_ENTRIES);
         boolean isNeeded = parts.transfers().isBeingSent(GROUP) || awaitsVoter.test(GROUP);

@@ -121,7 +121,7 @@ public final class ShadowKeyspace {
                 }
             }
             if (sweepCreditBytes.addAndGet(SWEPT_BYTES_PER_RECORD)
-                    >= server.memory().dataBytes()) {
+                    >= server.memory().usage().dataBytes()) {
                 sweep();
             }
         }

@@ -53,7 +53,7 @@ class CheckpointerTest {
     void theMemoryAccountLearnsTheSizeOfTheLogs() {
         fill();
         node.tick(node.checkpointer(RaftLogBudget.ofHeap(NodeRuntime.system()), Runnable::run));
-        assertTrue(node.databases.memory().logBytes() > 3 * MEGABYTE);
+        assertTrue(node.databases.memory().usage().logBytes() > 3 * MEGABYTE);
     }
 
     @Test

@@ -116,8 +116,8 @@ class RepairTest {
         primary.run(0, "SETRANGE large " + (30 << 20) + " x");
         group.heal();
         group.nodes.forEach(node -> {
-            node.databases.memory().heapBytes(0);
-            node.databases.memory().headroomBytes(8 << 20);
+            node.databases.memory().limits().heapBytes(0);
+            node.databases.memory().limits().headroomBytes(8 << 20);
         });
         primary.run(0, "UNREPLAYABLE large");
         untilAllReplicas(node -> node.data.state().repair().isReceiving());

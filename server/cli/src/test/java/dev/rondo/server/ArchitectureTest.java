@@ -54,6 +54,7 @@ class ArchitectureTest {
             List.of("encoding", "file"),
             List.of("rdb"),
             List.of("datatype"),
+            List.of("memory"),
             List.of("keyspace"),
             List.of("commit"),
             List.of("command"),

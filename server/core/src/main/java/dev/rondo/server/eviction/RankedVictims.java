@@ -1,6 +1,6 @@
 package dev.rondo.server.eviction;
 
-import dev.rondo.server.keyspace.EvictionRules;
+import dev.rondo.server.memory.EvictionRules;
 
 /** The keys of a sample with the lowest ranks. */
 final class RankedVictims implements Victims {

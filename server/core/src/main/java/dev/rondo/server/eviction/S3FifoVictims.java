@@ -1,8 +1,8 @@
 package dev.rondo.server.eviction;
 
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.GhostQueue;
 import dev.rondo.server.keyspace.S3FifoField;
+import dev.rondo.server.memory.EvictionRules;
 
 /**
  * S3-FIFO (Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023, algorithm 1) on the keys of a

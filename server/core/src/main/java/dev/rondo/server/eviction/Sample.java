@@ -2,11 +2,11 @@ package dev.rondo.server.eviction;
 
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
 import dev.rondo.server.keyspace.RecordHeaders;
 import dev.rondo.server.keyspace.S3FifoField;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionRules;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;

@@ -2,6 +2,7 @@ package dev.rondo.server.keyspace;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.memory.MemoryPolicy;
 import dev.rondo.server.slab.Slabs;
 import java.util.concurrent.atomic.AtomicBoolean;
 

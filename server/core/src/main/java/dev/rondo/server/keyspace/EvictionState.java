@@ -1,6 +1,9 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.memory.EvictionRules;
+import dev.rondo.server.memory.MemoryLimits;
+import dev.rondo.server.memory.MemoryUsage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;

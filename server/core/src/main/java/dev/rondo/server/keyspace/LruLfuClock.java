@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import dev.rondo.server.memory.EvictionRules;
 import java.util.random.RandomGenerator;
 
 /**

@@ -1,6 +1,13 @@
 package dev.rondo.server.keyspace;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.memory.EvictionRules;
+import dev.rondo.server.memory.MemoryLimits;
+import dev.rondo.server.memory.MemoryPolicy;
+import dev.rondo.server.memory.MemoryReservations;
+import dev.rondo.server.memory.MemoryUsage;
+import dev.rondo.server.memory.SnapshotBudget;
+import dev.rondo.server.memory.SyncBudget;
 
 /**
  * The parts that manage the memory of a node. All slots of all databases share them. To learn whether memory allows

@@ -6,9 +6,10 @@
  *   <li>Storage: {@code Records} keeps the keys of a slot. {@code RecordLayout} has their format, and {@code
  *       HandleTable} finds them.
  *   <li>Locks: {@code ReservableLock} for one slot, {@code SlotLocks} for several.
- *   <li>Memory: {@code NodeMemory} has the sums and limits. {@code Reclaimer} frees space in the background.
+ *   <li>Memory: {@code NodeMemory} holds the parts that all slots share. {@code Reclaimer} frees the space of
+ *       the {@code Allocator} in the background.
  *   <li>Expiry: {@code Expirer}.
- *   <li>What eviction knows of a key: {@code LruLfuClock} and {@code S3FifoField}.
+ *   <li>Eviction: {@code EvictionState} keeps the LRU field of a key ({@code LruLfuClock}, {@code S3FifoField}).
  *   <li>Snapshots: {@code CopyOnWriteView}. Remembered deletions: {@code Tombstones}.
  *   <li>Clients that watch, wait for or cache keys: {@code SlotListeners}.
  * </ul>

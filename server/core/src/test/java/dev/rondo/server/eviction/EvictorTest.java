@@ -1,16 +1,16 @@
 package dev.rondo.server.eviction;
 
 import static dev.rondo.server.keyspace.Entry.NO_EXPIRY;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_RANDOM;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_S3FIFO;
-import static dev.rondo.server.keyspace.EvictionPolicy.VOLATILE_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_RANDOM;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_S3FIFO;
+import static dev.rondo.server.memory.EvictionPolicy.VOLATILE_LRU;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.rondo.server.eviction;
 
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_S3FIFO;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_S3FIFO;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionPolicy;
+import dev.rondo.server.memory.EvictionPolicy;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -7,10 +7,10 @@ import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.resp.Ascii;
 import java.util.SplittableRandom;
 

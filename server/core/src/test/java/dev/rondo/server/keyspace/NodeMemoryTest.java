@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
+import dev.rondo.server.memory.SyncBudget;
 import dev.rondo.server.resp.Ascii;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.memory.SnapshotBudget;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,8 @@ class SnapshotBudgetTest {
     private final NodeMemory memory = new NodeMemory(NodeRuntime.system());
     private long nowMs;
     private int drops;
-    private final SnapshotBudget budget = new SnapshotBudget(memory, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
+    private final SnapshotBudget budget =
+            new SnapshotBudget(memory.policy(), memory.usage(), () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
     private final SnapshotBudget.Account snapshot = budget.open(() -> drops++);
 
     @BeforeEach

@@ -1,9 +1,9 @@
 package dev.rondo.server.cluster;
 
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.memory.EvictionPolicy;
 import java.util.BitSet;
 
 /**

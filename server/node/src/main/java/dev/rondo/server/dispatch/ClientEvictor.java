@@ -5,7 +5,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.encoding.ChunkPool;
-import dev.rondo.server.keyspace.MemoryPolicy;
+import dev.rondo.server.memory.MemoryPolicy;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.LargeOutput;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.rondo.server.cluster;
 
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static dev.rondo.server.keyspace.EvictionPolicy.NOEVICTION;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.NOEVICTION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,11 +15,11 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;

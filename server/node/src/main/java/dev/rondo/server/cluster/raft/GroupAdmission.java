@@ -7,7 +7,7 @@ import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.NodeMemory;
-import dev.rondo.server.keyspace.SyncBudget;
+import dev.rondo.server.memory.SyncBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.rondo.server.persistence.snapshot;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.rdb.RdbWriter;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.rdb.Dialect;
 import java.io.IOException;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package dev.rondo.server.replication.replica;
 
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.SyncBudget;
+import dev.rondo.server.memory.SyncBudget;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
-import dev.rondo.server.keyspace.SyncBudget;
+import dev.rondo.server.memory.SyncBudget;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.primary.EffectPublisher;

@@ -7,7 +7,7 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.keyspace.SlotSet;
-import dev.rondo.server.keyspace.SyncBudget;
+import dev.rondo.server.memory.SyncBudget;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.protocol.SlotRecord;
 import dev.rondo.server.replication.protocol.SyncRequest;

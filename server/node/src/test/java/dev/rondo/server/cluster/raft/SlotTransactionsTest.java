@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.cluster.raft.TransactionClient.Outcome;
 import dev.rondo.server.cluster.raft.TransactionCluster.Node;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.EvictionRules;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;

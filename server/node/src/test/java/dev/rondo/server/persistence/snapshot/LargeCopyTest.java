@@ -17,7 +17,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.keyspace.SnapshotBudget;
+import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFileReader;

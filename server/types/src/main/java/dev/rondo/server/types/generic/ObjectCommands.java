@@ -11,8 +11,8 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 

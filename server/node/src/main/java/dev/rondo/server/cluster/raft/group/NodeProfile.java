@@ -1,6 +1,6 @@
 package dev.rondo.server.cluster.raft.group;
 
-import dev.rondo.server.keyspace.MemoryPolicy;
+import dev.rondo.server.memory.MemoryPolicy;
 
 /**
  * What the {@link GroupPlanner} must know of a node.

@@ -1,4 +1,4 @@
-package dev.rondo.server.keyspace;
+package dev.rondo.server.memory;
 
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

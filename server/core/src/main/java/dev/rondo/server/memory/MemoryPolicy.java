@@ -1,4 +1,4 @@
-package dev.rondo.server.keyspace;
+package dev.rondo.server.memory;
 
 import static dev.rondo.server.resp.MemoryBudget.UNRESERVED_BYTES;
 

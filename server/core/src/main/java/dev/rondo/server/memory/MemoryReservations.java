@@ -1,4 +1,4 @@
-package dev.rondo.server.keyspace;
+package dev.rondo.server.memory;
 
 import dev.rondo.server.resp.MemoryBudget;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,4 +1,4 @@
-package dev.rondo.server.keyspace;
+package dev.rondo.server.memory;
 
 /**
  * The memory limit of a node and the rules of eviction, as set in redis.conf.

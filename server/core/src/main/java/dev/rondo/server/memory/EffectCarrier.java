@@ -1,4 +1,4 @@
-package dev.rondo.server.keyspace;
+package dev.rondo.server.memory;
 
 /** What takes the effects of a node, and how many times their size that needs on the heap. */
 public enum EffectCarrier {

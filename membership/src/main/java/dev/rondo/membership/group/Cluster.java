@@ -241,11 +241,6 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** Notifies the other nodes and stops. They react at once. */
-    public void leave() {
-        close();
-    }
-
-    /** The same as {@link #leave}. */
     @Override
     public void close() {
         membership.close();

@@ -115,23 +115,21 @@ final class ControlInbox implements Bus.Listener {
     }
 
     Map<Identity, ControlCodec.Report> takeReports() {
-        Map<Identity, ControlCodec.Report> taken = new HashMap<>();
-        for (Identity from : List.copyOf(reports.keySet())) {
-            ControlCodec.Report report = reports.remove(from);
-            if (report != null) {
-                taken.put(from, report);
-            }
-        }
-        return taken;
+        return drain(reports);
     }
 
     /** The members with sockets that have closed since the last call, and whether they have answered after all. */
     Map<Identity, Boolean> takeClosedSockets() {
-        Map<Identity, Boolean> taken = new HashMap<>();
-        for (Identity member : List.copyOf(closedSockets.keySet())) {
-            Boolean answered = closedSockets.remove(member);
-            if (answered != null) {
-                taken.put(member, answered);
+        return drain(closedSockets);
+    }
+
+    /** Removes and returns the entries of a concurrent map. An entry that arrives meanwhile is returned, or stays. */
+    static <V> Map<Identity, V> drain(Map<Identity, V> inbox) {
+        Map<Identity, V> taken = new HashMap<>();
+        for (Identity from : List.copyOf(inbox.keySet())) {
+            V received = inbox.remove(from);
+            if (received != null) {
+                taken.put(from, received);
             }
         }
         return taken;

@@ -1,7 +1,6 @@
 package dev.rondo.membership.group;
 
 import dev.rondo.membership.Identity;
-import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
@@ -83,14 +82,9 @@ final class ExclusionNotices {
         saidEpoch = newest.epoch();
         ControlMessage withTable = notice(newest.epoch(), newest); // a large table takes milliseconds to encode
         for (Identity each : sinceNs.keySet()) {
-            say(each, isIn(newest, each) ? notice(newest.epoch(), SlotTable.NONE) : withTable);
+            say(each, newest.contains(each) ? notice(newest.epoch(), SlotTable.NONE) : withTable);
         }
         return REPEAT_NS;
-    }
-
-    private static boolean isIn(SlotTable table, Identity node) {
-        Member member = table.member(node.id());
-        return member != null && member.incarnation() == node.incarnation();
     }
 
     private static ControlMessage notice(long epoch, SlotTable table) {

@@ -4,7 +4,6 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
 import dev.rondo.membership.proto.ControlProtos.MembershipQuery;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +122,7 @@ final class MembershipCheck {
         }
         List<Identity> others =
                 view.stream().filter(each -> !each.id().equals(self.id())).toList();
-        Map<Identity, ControlCodec.MembershipStatus> heard = take(words);
+        Map<Identity, ControlCodec.MembershipStatus> heard = ControlInbox.drain(words);
         beginDoubt(others, heard.keySet(), epoch, nowNs);
         heard.forEach((from, word) -> {
             if (word.table().epoch() != 0 && !isWithdrawn.get()) { // joining anew would not help a withdrawn node
@@ -134,7 +133,7 @@ final class MembershipCheck {
                 heardInDoubt.add(from);
             }
         });
-        take(answers).forEach((from, answer) -> {
+        ControlInbox.drain(answers).forEach((from, answer) -> {
             membershipStatus.answered(from, answer.member(), answer.epoch(), answer.askedAtNs(), nowNs);
             merging.answered(from, answer.member(), nowNs);
         });
@@ -154,18 +153,6 @@ final class MembershipCheck {
     /** A node that this one hears and that should be in the same view by now; null if there is none. */
     @Nullable Identity missing(List<Identity> view, long nowNs) {
         return merging.missing(view, nowNs);
-    }
-
-    private static Map<Identity, ControlCodec.MembershipStatus> take(
-            Map<Identity, ControlCodec.MembershipStatus> inbox) {
-        Map<Identity, ControlCodec.MembershipStatus> taken = new HashMap<>();
-        for (Identity from : List.copyOf(inbox.keySet())) {
-            ControlCodec.MembershipStatus received = inbox.remove(from);
-            if (received != null) {
-                taken.put(from, received);
-            }
-        }
-        return taken;
     }
 
     /**

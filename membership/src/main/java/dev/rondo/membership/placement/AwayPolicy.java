@@ -37,7 +37,7 @@ public final class AwayPolicy {
      * @param nowMs the wall clock
      */
     public static MemberStates next(SlotTable newest, Collection<SlotReport> reports, long timeoutMs, long nowMs) {
-        boolean haveAllRestarted = reports.stream().noneMatch(report -> isInTable(report.member(), newest));
+        boolean haveAllRestarted = reports.stream().noneMatch(report -> newest.contains(Identity.of(report.member())));
         List<AwayMember> away = new ArrayList<>();
         for (AwayMember each : newest.away()) {
             away.add(haveAllRestarted || each.sinceMs() > nowMs ? new AwayMember(each.member(), nowMs) : each);
@@ -56,11 +56,6 @@ public final class AwayPolicy {
     /** Whether a node runs at the address of one that is missing. */
     static boolean replaces(Member live, Member missing) {
         return live.mainPort() == missing.mainPort() && live.host().equals(missing.host());
-    }
-
-    private static boolean isInTable(Member member, SlotTable table) {
-        Member named = table.member(member.id());
-        return named != null && named.incarnation() == member.incarnation();
     }
 
     private static boolean endsAbsence(SlotReport report, Member missing) {

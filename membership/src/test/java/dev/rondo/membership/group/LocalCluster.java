@@ -278,7 +278,7 @@ final class LocalCluster implements AutoCloseable {
 
     void leave(FakeServer server) {
         running.remove(server.id(), server);
-        server.cluster().leave();
+        server.cluster().close();
     }
 
     /** Whether all these nodes have applied the same table, in which nothing moves and all slots have their owners. */

@@ -105,10 +105,6 @@ final class Op {
         return (int) (instruction >>> 8) & 0xffff;
     }
 
-    static int b(long instruction) {
-        return (int) (instruction << 20 >> 44);
-    }
-
     static int c(long instruction) {
         return (int) (instruction >> 44);
     }

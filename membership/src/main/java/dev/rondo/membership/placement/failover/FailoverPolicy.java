@@ -139,17 +139,9 @@ public final class FailoverPolicy {
      * @param isComplete whether all members have reported; until then a member may have an unknown replica, and nothing
      *     weaker replaces it
      * @param isPatient whether a slot that nobody serves waits for its last owners that are away
+     * @param withdrawn the nodes that have withdrawn
+     * @param states tells which nodes are away
      */
-    public FailoverPolicy(
-            SlotTable newest,
-            Collection<SlotReport> reports,
-            LostSlotPolicy lostSlots,
-            boolean isComplete,
-            boolean isPatient) {
-        this(newest, reports, lostSlots, isComplete, isPatient, Set.of(), MemberStates.NONE);
-    }
-
-    /** As the other constructor, while some nodes have withdrawn or are away. */
     public FailoverPolicy(
             SlotTable newest,
             Collection<SlotReport> reports,
@@ -202,12 +194,9 @@ public final class FailoverPolicy {
         boolean wasCutOff = needsAllReports(newest, reports)
                 && shared.clusterId() == newest.clusterId()
                 && shared.member(newest.members().get(0).id()) == null;
-        return wasCutOff && reports.stream().anyMatch(report -> contains(shared, report.member())) ? shared : newest;
-    }
-
-    private static boolean contains(SlotTable table, Member member) {
-        Member named = table.member(member.id());
-        return named != null && named.incarnation() == member.incarnation();
+        return wasCutOff && reports.stream().anyMatch(report -> shared.contains(Identity.of(report.member())))
+                ? shared
+                : newest;
     }
 
     /** The live members by index. */

@@ -44,11 +44,6 @@ public final class Assignment {
         return owners.end(slot);
     }
 
-    /** Splits runs until all slots of each have the same owners. */
-    public void split(SlotRuns runs) {
-        owners.split(runs);
-    }
-
     /** The owners of the slot, primary first; empty when it has none. */
     public List<NodeId> owners(int slot) {
         return owners.get(slot);

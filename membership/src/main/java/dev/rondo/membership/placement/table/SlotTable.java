@@ -1,6 +1,7 @@
 package dev.rondo.membership.placement.table;
 
 import dev.rondo.membership.ClusterSettings;
+import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
@@ -141,6 +142,12 @@ public final class SlotTable {
     /** The member with this id, or null. */
     public @Nullable Member member(NodeId id) {
         return byId.get(id);
+    }
+
+    /** Whether this incarnation of a node is a member. */
+    public boolean contains(Identity node) {
+        Member member = byId.get(node.id());
+        return member != null && member.incarnation() == node.incarnation();
     }
 
     /** The state of any node. */

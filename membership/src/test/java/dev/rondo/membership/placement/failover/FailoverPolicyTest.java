@@ -347,8 +347,9 @@ class FailoverPolicyTest {
         report(b, EPOCH, Held.NOTHING, 0, null);
         assertPrimary();
         assertFalse(failoverPolicy().isBorn(SLOT, new int[0]));
-        assertTrue(
-                new FailoverPolicy(SlotTable.NONE, reports, LostSlotPolicy.WAIT, true, false).isBorn(SLOT, new int[0]));
+        assertTrue(new FailoverPolicy(
+                        SlotTable.NONE, reports, LostSlotPolicy.WAIT, true, false, Set.of(), MemberStates.NONE)
+                .isBorn(SLOT, new int[0]));
     }
 
     @Test

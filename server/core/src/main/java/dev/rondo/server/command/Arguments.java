@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.encoding.LongDouble;
+import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
 import java.math.BigInteger;
 import java.util.function.Function;
@@ -84,6 +85,25 @@ public final class Arguments {
         return (int) value;
     }
 
+    /** Parses an integer whose sign has a meaning of its own, so that it must be possible to negate it. */
+    public static long toNegatableLong(byte[] bytes) {
+        long number = toLong(bytes);
+        if (number == Long.MIN_VALUE) {
+            throw new CommandException(
+                    "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
+        }
+        return number;
+    }
+
+    /** Parses a number as a score is parsed. Throws {@code error} for any other argument. */
+    public static double toDouble(byte[] bytes, String error) {
+        double value = ScoreText.parse(bytes);
+        if (Double.isNaN(value)) {
+            throw new CommandException(error);
+        }
+        return value;
+    }
+
     /**
      * Converts the timeout of a blocking command from seconds, which may have decimals, to milliseconds, rounded up. 0
      * means no timeout.
@@ -106,6 +126,15 @@ public final class Arguments {
     /** Whether {@code bytes} equals {@code lowerCaseWord}, ignoring case. */
     public static boolean is(byte[] bytes, String lowerCaseWord) {
         return Ascii.equalsIgnoreCase(bytes, lowerCaseWord);
+    }
+
+    /** Whether an argument is the first of two lower-case words. It is a syntax error if it is neither. */
+    public static boolean isFirstOf(byte[] bytes, String first, String second) {
+        boolean isFirst = is(bytes, first);
+        if (!isFirst && !is(bytes, second)) {
+            throw CommandException.syntax();
+        }
+        return isFirst;
     }
 
     /** Parses a glob pattern. */

@@ -12,16 +12,6 @@ public final class RandomPicks {
 
     private RandomPicks() {}
 
-    /** Parses the count argument of such a command. */
-    public static long count(byte[] argument) {
-        long count = Arguments.toLong(argument);
-        if (count == Long.MIN_VALUE) {
-            throw new CommandException(
-                    "ERR value is out of range, value must between -" + Long.MAX_VALUE + " and " + Long.MAX_VALUE);
-        }
-        return count;
-    }
-
     /**
      * Writes {@code count} elements. Each of them is chosen independently, so they can repeat.
      *

@@ -4,7 +4,6 @@ import static dev.rondo.server.encoding.ListpackElement.backLength;
 import static dev.rondo.server.encoding.ListpackElement.backLengthBytes;
 import static dev.rondo.server.encoding.ListpackElement.checkedLength;
 import static dev.rondo.server.encoding.ListpackElement.encodedLength;
-import static dev.rondo.server.encoding.ListpackElement.littleEndian;
 import static dev.rondo.server.encoding.ListpackElement.stringLength;
 import static dev.rondo.server.encoding.ListpackElement.stringStart;
 import static dev.rondo.server.encoding.ListpackElement.write;
@@ -95,7 +94,7 @@ public final class Listpack implements Packable {
     private static int checkedCount(byte[] bytes, int from, int to, boolean hasShortBackLengths) {
         int end = to - TERMINATOR_BYTES;
         if (end - from < HEADER_BYTES
-                || littleEndian(bytes, from, 4) != to - from
+                || LittleEndian.read(bytes, from, 4) != to - from
                 || (bytes[end] & 0xff) != TERMINATOR) {
             return ListpackElement.DAMAGED;
         }
@@ -107,7 +106,7 @@ public final class Listpack implements Packable {
             }
             at += length;
         }
-        int claimed = (int) littleEndian(bytes, from + 4, 2);
+        int claimed = (int) LittleEndian.read(bytes, from + 4, 2);
         return claimed == UNKNOWN_COUNT || claimed == count ? count : ListpackElement.DAMAGED;
     }
 

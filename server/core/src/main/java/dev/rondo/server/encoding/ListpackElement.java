@@ -33,12 +33,11 @@ public final class ListpackElement {
 
     // ---- reading ----
 
-    /** The length of a whole element that must end at or before {@code end}; {@link #DAMAGED} if it is damaged. */
-    static int checkedLength(byte[] bytes, int at, int end) {
-        return checkedLength(bytes, at, end, false);
-    }
-
-    /** @param isShort see {@link #shortBackLengthBytes} */
+    /**
+     * The length of a whole element that must end at or before {@code end}; {@link #DAMAGED} if it is damaged.
+     *
+     * @param isShort see {@link #shortBackLengthBytes}
+     */
     static int checkedLength(byte[] bytes, int at, int end, boolean isShort) {
         int first = bytes[at] & 0xff;
         int shortData = 1 + (first & 0x3f);
@@ -152,10 +151,10 @@ public final class ListpackElement {
             return first;
         }
         return switch (first) {
-            case INTEGER_16_BITS -> signed(littleEndian(bytes, at + 1, 2), 16);
-            case INTEGER_24_BITS -> signed(littleEndian(bytes, at + 1, 3), 24);
-            case INTEGER_32_BITS -> signed(littleEndian(bytes, at + 1, 4), 32);
-            case INTEGER_64_BITS -> littleEndian(bytes, at + 1, 8);
+            case INTEGER_16_BITS -> signed(LittleEndian.read(bytes, at + 1, 2), 16);
+            case INTEGER_24_BITS -> signed(LittleEndian.read(bytes, at + 1, 3), 24);
+            case INTEGER_32_BITS -> signed(LittleEndian.read(bytes, at + 1, 4), 32);
+            case INTEGER_64_BITS -> LittleEndian.read(bytes, at + 1, 8);
             default -> signed((first & 0x1fL) << 8 | bytes[at + 1] & 0xff, 13);
         };
     }
@@ -166,7 +165,7 @@ public final class ListpackElement {
 
     /** As {@link #littleEndian}, for a number with a sign. */
     public static long signedLittleEndian(byte[] bytes, int at, int count) {
-        long bits = at <= bytes.length - Long.BYTES ? (long) LONGS.get(bytes, at) : littleEndian(bytes, at, count);
+        long bits = at <= bytes.length - Long.BYTES ? (long) LONGS.get(bytes, at) : LittleEndian.read(bytes, at, count);
         return signed(bits, Byte.SIZE * count);
     }
 
@@ -175,21 +174,13 @@ public final class ListpackElement {
         return (Long.SIZE - Long.numberOfLeadingZeros(value < 0 ? ~value : value)) / Byte.SIZE + 1;
     }
 
-    static long littleEndian(byte[] bytes, int at, int count) {
-        long value = 0;
-        for (int i = 0; i < count; i++) {
-            value |= (bytes[at + i] & 0xffL) << 8 * i;
-        }
-        return value;
-    }
-
     /** The length of a string, for an element that is not an integer. */
     public static long stringLength(byte[] bytes, int at) {
         int first = bytes[at] & 0xff;
         if (first < INTEGER_13_BITS) {
             return first & 0x3f;
         }
-        return first < STRING_32_BITS ? (first & 0xf) << 8 | bytes[at + 1] & 0xff : littleEndian(bytes, at + 1, 4);
+        return first < STRING_32_BITS ? (first & 0xf) << 8 | bytes[at + 1] & 0xff : LittleEndian.read(bytes, at + 1, 4);
     }
 
     /** The offset of a string, for an element that is not an integer. */

@@ -16,7 +16,7 @@ public interface Packable {
     }
 
     static int readCount(byte[] source, int at) {
-        return (int) ListpackElement.littleEndian(source, at, COUNT_BYTES);
+        return (int) LittleEndian.read(source, at, COUNT_BYTES);
     }
 
     static void writeCount(byte[] target, int at, int count) {

@@ -50,10 +50,6 @@ public final class ClearedEntries {
         return records.size();
     }
 
-    public void forEach(Consumer<Entry> visitor) {
-        records.forEach(visitor);
-    }
-
     public Pin pin() {
         assert users.get() > 0;
         Pin pin = new Pin();

@@ -2,6 +2,7 @@ package dev.rondo.server.rdb;
 
 import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.LittleEndian;
 import dev.rondo.server.encoding.StringBytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -92,27 +93,19 @@ public final class DumpPayload {
         }
         int checksum = footer + VERSION_BYTES;
         return RdbReader.supports(versionOf(payload))
-                && littleEndian(payload, checksum, Long.BYTES) == Crc64.update(0, payload, 0, checksum);
+                && LittleEndian.read(payload, checksum, Long.BYTES) == Crc64.update(0, payload, 0, checksum);
     }
 
     /** Whether the version is supported and the checksum is zero. Redis 8 restores such a payload unchecked. */
     public static boolean lacksChecksum(byte[] payload) {
         return payload.length >= FOOTER_BYTES
                 && RdbReader.supports(versionOf(payload))
-                && littleEndian(payload, payload.length - Long.BYTES, Long.BYTES) == 0;
+                && LittleEndian.read(payload, payload.length - Long.BYTES, Long.BYTES) == 0;
     }
 
     /** Returns the RDB version in the footer. */
     public static int versionOf(byte[] payload) {
-        return (int) littleEndian(payload, payload.length - FOOTER_BYTES, VERSION_BYTES);
-    }
-
-    private static long littleEndian(byte[] bytes, int from, int count) {
-        long value = 0;
-        for (int i = 0; i < count; i++) {
-            value |= (bytes[from + i] & 0xffL) << 8 * i;
-        }
-        return value;
+        return (int) LittleEndian.read(payload, payload.length - FOOTER_BYTES, VERSION_BYTES);
     }
 
     /** Returns the value of an {@linkplain #isIntact intact} payload. Like Redis, ignores any bytes after the value. */

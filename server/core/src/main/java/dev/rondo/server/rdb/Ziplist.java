@@ -1,5 +1,6 @@
 package dev.rondo.server.rdb;
 
+import dev.rondo.server.encoding.LittleEndian;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +20,7 @@ public final class Ziplist {
 
     /** Returns the elements of a ziplist. */
     public static List<byte[]> read(byte[] bytes) throws RdbFormatException {
-        check(bytes.length > HEADER_BYTES && number(bytes, 0, 4) == bytes.length);
+        check(bytes.length > HEADER_BYTES && LittleEndian.read(bytes, 0, 4) == bytes.length);
         List<byte[]> elements = new ArrayList<>();
         int end = bytes.length - 1;
         int at = HEADER_BYTES;
@@ -42,7 +43,8 @@ public final class Ziplist {
                     switch (header) {
                         case 1 -> first;
                         case 2 -> (first & 0x3f) << 8 | bytes[at + 1] & 0xff;
-                        default -> Integer.toUnsignedLong(Integer.reverseBytes((int) number(bytes, at + 1, 4)));
+                        default ->
+                            Integer.toUnsignedLong(Integer.reverseBytes((int) LittleEndian.read(bytes, at + 1, 4)));
                     };
             check(length <= end - at - header);
             elements.add(Arrays.copyOfRange(bytes, at + header, at + header + (int) length));
@@ -63,7 +65,7 @@ public final class Ziplist {
                 };
         check(width <= end - at - 1);
         int unused = Long.SIZE - 8 * width;
-        elements.add(Ascii.decimal(number(bytes, at + 1, width) << unused >> unused));
+        elements.add(Ascii.decimal(LittleEndian.read(bytes, at + 1, width) << unused >> unused));
         return at + 1 + width;
     }
 
@@ -80,7 +82,7 @@ public final class Ziplist {
             at++;
             if (length == ZIPMAP_LONG_LENGTH) {
                 check(4 <= end - at);
-                length = number(bytes, at, 4);
+                length = LittleEndian.read(bytes, at, 4);
                 at += 4;
             }
             int free = 0;
@@ -93,14 +95,6 @@ public final class Ziplist {
             at += (int) length + free;
         }
         return elements;
-    }
-
-    private static long number(byte[] bytes, int at, int width) {
-        long value = 0;
-        for (int i = 0; i < width; i++) {
-            value |= (bytes[at + i] & 0xffL) << 8 * i;
-        }
-        return value;
     }
 
     private static void check(boolean sound) throws RdbFormatException {

@@ -6,12 +6,14 @@ import dev.rondo.membership.placement.MoveRules;
 import dev.rondo.membership.placement.failover.FailoverPolicy;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.membership.placement.report.SlotReport;
+import dev.rondo.membership.placement.table.MemberStates;
 import dev.rondo.membership.placement.table.SlotTable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * Makes slot tables for a few slots. It chooses the primaries as the real coordinator does, but sometimes chooses
@@ -24,7 +26,8 @@ public final class SimulatedPlanner {
     private final int[] slots;
     private final int copies;
     private SlotTable newest = SlotTable.NONE;
-    private FailoverPolicy failoverPolicy = new FailoverPolicy(newest, List.of(), LostSlotPolicy.WAIT, true, true);
+    private FailoverPolicy failoverPolicy =
+            new FailoverPolicy(newest, List.of(), LostSlotPolicy.WAIT, true, true, Set.of(), MemberStates.NONE);
 
     public SimulatedPlanner(Random random, int[] slots, int copies) {
         this.random = random;
@@ -35,7 +38,8 @@ public final class SimulatedPlanner {
     public SlotTable plan(
             long epoch, SlotTable newestTable, Collection<SlotReport> reports, boolean move, boolean isComplete) {
         newest = newestTable;
-        failoverPolicy = new FailoverPolicy(newest, reports, LostSlotPolicy.WAIT, isComplete, true);
+        failoverPolicy =
+                new FailoverPolicy(newest, reports, LostSlotPolicy.WAIT, isComplete, true, Set.of(), MemberStates.NONE);
         SlotTable.Builder table = SlotTable.builder(epoch, failoverPolicy.members());
         for (int slot : slots) {
             plan(table, slot, move);

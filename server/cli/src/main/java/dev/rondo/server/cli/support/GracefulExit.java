@@ -9,12 +9,7 @@ public final class GracefulExit {
     private volatile boolean isAsked;
     private volatile @Nullable Thread hook;
 
-    /** From now on, Ctrl-C only asks the program to end. */
-    public void begin() {
-        begin(() -> {});
-    }
-
-    /** The same, with an action that Ctrl-C runs on another thread. */
+    /** From now on, Ctrl-C only asks the program to end, and runs an action on another thread. */
     public void begin(Runnable whenAsked) {
         Thread thread = new Thread(() -> {
             isAsked = true;

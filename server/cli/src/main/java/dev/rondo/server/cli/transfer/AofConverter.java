@@ -1,6 +1,7 @@
 package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.file.Folders;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -103,7 +103,7 @@ public final class AofConverter implements AutoCloseable {
                     .redirectOutput(output().toFile())
                     .start();
         } catch (IOException e) {
-            removeFolder();
+            Folders.delete(folder);
             throw e;
         }
     }
@@ -176,14 +176,6 @@ public final class AofConverter implements AutoCloseable {
     public void close() throws IOException {
         process.destroyForcibly();
         process.onExit().join();
-        removeFolder();
-    }
-
-    private void removeFolder() throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        Folders.delete(folder);
     }
 }

@@ -26,7 +26,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -103,7 +102,7 @@ public final class Export {
             try {
                 export(links, Choice.of(options), scratch, path, out, err);
             } finally {
-                delete(scratch);
+                Folders.delete(scratch);
             }
             return 0;
         } catch (NoSuchFileException e) {
@@ -146,14 +145,6 @@ public final class Export {
                     bytes,
                     (System.nanoTime() - startNs) / 1e9);
             merger.print(out);
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 

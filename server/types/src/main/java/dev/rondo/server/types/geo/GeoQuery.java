@@ -3,7 +3,6 @@ package dev.rondo.server.types.geo;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.zset.SortedSetValue;
 import java.util.ArrayList;
@@ -125,7 +124,7 @@ final class GeoQuery {
     }
 
     private void radius(int at) {
-        width = distance(call.argument(at), "ERR need numeric radius");
+        width = Arguments.toDouble(call.argument(at), "ERR need numeric radius");
         if (width < 0) {
             throw new CommandException("ERR radius cannot be negative");
         }
@@ -133,8 +132,8 @@ final class GeoQuery {
     }
 
     private void box(int at) {
-        width = distance(call.argument(at), "ERR need numeric width");
-        height = distance(call.argument(at + 1), "ERR need numeric height");
+        width = Arguments.toDouble(call.argument(at), "ERR need numeric width");
+        height = Arguments.toDouble(call.argument(at + 1), "ERR need numeric height");
         if (width < 0 || height < 0) {
             throw new CommandException("ERR height or width cannot be negative");
         }
@@ -152,14 +151,6 @@ final class GeoQuery {
             vertices.add(GeoCommands.place(call.argument(at), call.argument(at + 1)));
         }
         return GeoPolygon.of(vertices);
-    }
-
-    private static double distance(byte[] text, String error) {
-        double value = ScoreText.parse(text);
-        if (Double.isNaN(value)) {
-            throw new CommandException(error);
-        }
-        return value;
     }
 
     // ---- options ----

@@ -284,7 +284,7 @@ final class HashCommands {
             call.reply().bulkOrNull(pair == null ? null : pair.field());
             return;
         }
-        long count = RandomPicks.count(call.argument(2));
+        long count = Arguments.toNegatableLong(call.argument(2));
         boolean withValues = call.count() == 4 && Arguments.is(call.argument(3), "withvalues");
         if (call.count() > 3 && !withValues) {
             throw CommandException.syntax();

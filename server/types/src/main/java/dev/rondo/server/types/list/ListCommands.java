@@ -300,23 +300,13 @@ final class ListCommands {
     }
 
     private static void remove(Call call) {
-        long count = negatable(call.argument(2));
+        long count = Arguments.toNegatableLong(call.argument(2));
         Entry entry = call.write(call.argument(1), ListValue.class);
         long removed = entry == null ? 0 : ((ListValue) entry.value()).remove(call.argument(3), count, call.limits());
         if (entry != null && removed > 0) {
             call.changedOrEmptied(entry, EventClass.LIST, "lrem");
         }
         call.reply().integer(removed);
-    }
-
-    /** Parses a number that counts from the end if it is negative. */
-    private static long negatable(byte[] argument) {
-        long number = Arguments.toLong(argument);
-        if (number == Long.MIN_VALUE) {
-            throw new CommandException(
-                    "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
-        }
-        return number;
     }
 
     /** The options of LPOS. */
@@ -345,7 +335,7 @@ final class ListCommands {
         }
 
         private static long rank(byte[] argument) {
-            long rank = negatable(argument);
+            long rank = Arguments.toNegatableLong(argument);
             if (rank == 0) {
                 throw new CommandException("ERR RANK can't be zero: use 1 to start from the first match, 2 from"
                         + " the second ... or use negative to start from the end of the list");

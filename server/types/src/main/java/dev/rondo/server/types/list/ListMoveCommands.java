@@ -6,11 +6,11 @@ import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
-import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
+import dev.rondo.server.command.MultiPop;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -71,11 +71,7 @@ final class ListMoveCommands {
     }
 
     private static boolean isLeft(byte[] word) {
-        boolean left = Arguments.is(word, "left");
-        if (!left && !Arguments.is(word, "right")) {
-            throw CommandException.syntax();
-        }
-        return left;
+        return Arguments.isFirstOf(word, "left", "right");
     }
 
     // ---- from list to list ----
@@ -157,54 +153,26 @@ final class ListMoveCommands {
     }
 
     private static void popFromFirst(Call call) {
-        if (!PopFromFirst.parse(call, 1).within(0).take(call)) {
+        if (!waitFor(MultiPop.parse(call, 1, "left", "right"), 0).take(call)) {
             call.reply().nullArray();
         }
     }
 
     private static void popFromFirstOrWait(Call call) {
-        PopFromFirst pop = PopFromFirst.parse(call, 2);
-        pop.within(Arguments.timeoutMs(call.argument(1), call.nowMs())).takeOrWait(call);
+        MultiPop pop = MultiPop.parse(call, 2, "left", "right");
+        waitFor(pop, Arguments.timeoutMs(call.argument(1), call.nowMs())).takeOrWait(call);
     }
 
-    /** The arguments of LMPOP and BLMPOP. */
-    private record PopFromFirst(byte[][] keys, boolean left, long count) {
-        static PopFromFirst parse(Call call, int countAt) {
-            long keys =
-                    Arguments.toLong(call.argument(countAt), 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
-            if (keys >= call.count() - countAt - 1) {
-                throw CommandException.syntax();
-            }
-            int sideAt = countAt + (int) keys + 1;
-            boolean left = isLeft(call.argument(sideAt));
-            return new PopFromFirst(
-                    Arrays.copyOfRange(call.arguments(), countAt + 1, sideAt), left, countOption(call, sideAt + 1));
-        }
-
-        KeyWait within(long timeoutMs) {
-            KeyWait.Popper popper = (call, entry) -> {
-                long popped = Math.min(count, ((ListValue) entry.value()).size());
-                call.reply().array(2);
-                call.reply().bulk(entry.name());
-                ListCommands.popAll(call, entry, left, popped);
-                call.propagate(left ? LPOP : RPOP, entry.name(), Ascii.decimal(popped));
-            };
-            return KeyWait.on(keys, timeoutMs, popper.from(ListType.LIST));
-        }
-    }
-
-    /** Parses the option COUNT, which must be the last one. */
-    private static long countOption(Call call, int at) {
-        if (at == call.count()) {
-            return 1;
-        }
-        if (at + 1 >= call.count() || !Arguments.is(call.argument(at), "count")) {
-            throw CommandException.syntax();
-        }
-        long count = Arguments.toLong(call.argument(at + 1), 1, Long.MAX_VALUE, "ERR count should be greater than 0");
-        if (at + 2 != call.count()) {
-            throw CommandException.syntax();
-        }
-        return count;
+    /** What LMPOP and BLMPOP do with the first list that exists. */
+    private static KeyWait waitFor(MultiPop pop, long timeoutMs) {
+        boolean left = pop.atStart();
+        KeyWait.Popper popper = (call, entry) -> {
+            long popped = Math.min(pop.count(), ((ListValue) entry.value()).size());
+            call.reply().array(2);
+            call.reply().bulk(entry.name());
+            ListCommands.popAll(call, entry, left, popped);
+            call.propagate(left ? LPOP : RPOP, entry.name(), Ascii.decimal(popped));
+        };
+        return KeyWait.on(pop.keys(), timeoutMs, popper.from(ListType.LIST));
     }
 }

@@ -239,7 +239,7 @@ final class SetCommands {
             call.reply().bulkOrNull(set == null ? null : set.random(call.random()));
             return;
         }
-        long count = RandomPicks.count(call.argument(2));
+        long count = Arguments.toNegatableLong(call.argument(2));
         SetValue set = read(call);
         if (set == null || count == 0) {
             call.reply().array(0);

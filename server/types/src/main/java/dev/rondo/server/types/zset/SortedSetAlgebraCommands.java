@@ -142,8 +142,7 @@ final class SortedSetAlgebraCommands {
                 int more = call.count() - 1 - i;
                 if (aggregates && more >= inputs.length && Arguments.is(word, "weights")) {
                     for (SortedSetInput input : inputs) {
-                        input.weight =
-                                SortedSetCommands.toDouble(call.argument(++i), "ERR weight value is not a float");
+                        input.weight = Arguments.toDouble(call.argument(++i), "ERR weight value is not a float");
                     }
                 } else if (aggregates && more >= 1 && Arguments.is(word, "aggregate")) {
                     aggregate = aggregate(call.argument(++i));

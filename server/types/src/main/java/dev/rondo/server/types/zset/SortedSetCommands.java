@@ -90,15 +90,7 @@ public final class SortedSetCommands {
     }
 
     public static double toScore(byte[] text) {
-        return toDouble(text, "ERR value is not a valid float");
-    }
-
-    static double toDouble(byte[] text, String error) {
-        double value = ScoreText.parse(text);
-        if (Double.isNaN(value)) {
-            throw new CommandException(error);
-        }
-        return value;
+        return Arguments.toDouble(text, "ERR value is not a valid float");
     }
 
     // ---- ZADD ----
@@ -275,7 +267,7 @@ public final class SortedSetCommands {
                     .bulkOrNull(set == null ? null : set.random(call.random()).member());
             return;
         }
-        long count = RandomPicks.count(call.argument(2));
+        long count = Arguments.toNegatableLong(call.argument(2));
         boolean withScores = call.count() == 4 && Arguments.is(call.argument(3), "withscores");
         if (call.count() > 4 || call.count() == 4 && !withScores) {
             throw CommandException.syntax();

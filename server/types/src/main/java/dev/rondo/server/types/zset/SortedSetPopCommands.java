@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.EventClass;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.KeyWait;
+import dev.rondo.server.command.MultiPop;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
@@ -91,57 +92,24 @@ final class SortedSetPopCommands {
     }
 
     private static void popFromFirst(Call call) {
-        if (!PopFromFirst.parse(call, 1).within(0).take(call)) {
+        if (!waitFor(MultiPop.parse(call, 1, "min", "max"), 0).take(call)) {
             call.reply().nullArray();
         }
     }
 
     private static void popFromFirstOrWait(Call call) {
-        PopFromFirst pop = PopFromFirst.parse(call, 2);
-        pop.within(Arguments.timeoutMs(call.argument(1), call.nowMs())).takeOrWait(call);
+        MultiPop pop = MultiPop.parse(call, 2, "min", "max");
+        waitFor(pop, Arguments.timeoutMs(call.argument(1), call.nowMs())).takeOrWait(call);
     }
 
-    /** The arguments of ZMPOP and BZMPOP. */
-    private record PopFromFirst(byte[][] keys, boolean highest, long count) {
-        static PopFromFirst parse(Call call, int countAt) {
-            long keys =
-                    Arguments.toLong(call.argument(countAt), 1, Long.MAX_VALUE, "ERR numkeys should be greater than 0");
-            if (keys >= call.count() - countAt - 1) {
-                throw CommandException.syntax();
-            }
-            int endAt = countAt + 1 + (int) keys;
-            boolean highest = Arguments.is(call.argument(endAt), "max");
-            if (!highest && !Arguments.is(call.argument(endAt), "min")) {
-                throw CommandException.syntax();
-            }
-            byte[][] names = Arrays.copyOfRange(call.arguments(), countAt + 1, endAt);
-            return new PopFromFirst(names, highest, count(call, endAt + 1));
-        }
-
-        /** Parses the option COUNT, which can occur once. */
-        private static long count(Call call, int at) {
-            if (at == call.count()) {
-                return 1;
-            }
-            if (at + 1 >= call.count() || !Arguments.is(call.argument(at), "count")) {
-                throw CommandException.syntax();
-            }
-            long count =
-                    Arguments.toLong(call.argument(at + 1), 1, Long.MAX_VALUE, "ERR count should be greater than 0");
-            if (at + 2 != call.count()) {
-                throw CommandException.syntax();
-            }
-            return count;
-        }
-
-        KeyWait within(long timeoutMs) {
-            KeyWait.Popper popper = (call, entry) -> {
-                call.reply().array(2);
-                call.reply().bulk(entry.name());
-                take(call, entry, highest, count, ScoredReply.ofPairs(call.reply()));
-            };
-            return KeyWait.on(keys, timeoutMs, popper.from(SortedSetType.ZSET));
-        }
+    /** What ZMPOP and BZMPOP do with the first sorted set that exists. */
+    private static KeyWait waitFor(MultiPop pop, long timeoutMs) {
+        KeyWait.Popper popper = (call, entry) -> {
+            call.reply().array(2);
+            call.reply().bulk(entry.name());
+            take(call, entry, !pop.atStart(), pop.count(), ScoredReply.ofPairs(call.reply()));
+        };
+        return KeyWait.on(pop.keys(), timeoutMs, popper.from(SortedSetType.ZSET));
     }
 
     /** Removes members and replies with them. */

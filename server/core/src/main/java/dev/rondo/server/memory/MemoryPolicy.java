@@ -15,7 +15,7 @@ import static dev.rondo.server.resp.MemoryBudget.UNRESERVED_BYTES;
  *   <li>The <b>tolerance</b>: what other primaries usually add beyond the limit before they react.
  * </ul>
  *
- * <p>Everything else shares the <b>working memory</b>: what the stored bytes leave of the heap, but at least its
+ * <p>Everything else shares the <b>free heap</b>: what the stored bytes leave of the heap, but at least its
  * headroom. It never evicts keys. In a cluster, writes must also stay within the <b>allowance</b> of the nodes that
  * apply them.
  */
@@ -94,12 +94,12 @@ public final class MemoryPolicy {
     }
 
     /** What the stored bytes leave of the heap and its headroom. Negative if they take more. */
-    private long freeBytes() {
+    private long unusedHeapBytes() {
         return hardLimitBytes() - usage.storedBytes();
     }
 
-    private long workingBytes() {
-        return Math.max(freeBytes(), limits.headroomBytes);
+    private long freeHeapBytes() {
+        return Math.max(unusedHeapBytes(), limits.headroomBytes);
     }
 
     // ---- the state of the node ----
@@ -183,7 +183,7 @@ public final class MemoryPolicy {
 
     /** What a write of this size evicts in advance, while keys must be evicted. */
     public long bytesToEvictForWrite(long writtenBytes) {
-        return Math.min(EVICTED_PER_WRITTEN_BYTE * (writtenBytes + KEY_OVERHEAD_BYTES), workingBytes());
+        return Math.min(EVICTED_PER_WRITTEN_BYTE * (writtenBytes + KEY_OVERHEAD_BYTES), freeHeapBytes());
     }
 
     // ---- writes, before they run ----
@@ -277,7 +277,7 @@ public final class MemoryPolicy {
 
     /** Whether arguments or effects of this size fit beside a copy of them. They may not be measured yet. */
     public boolean mayCopy(long bytes) {
-        return bytes <= UNRESERVED_BYTES || 2 * bytes <= workingBytes();
+        return bytes <= UNRESERVED_BYTES || 2 * bytes <= freeHeapBytes();
     }
 
     /** Whether this node and its replicas have room to encode, send and decode a commit of this size now. */
@@ -289,7 +289,7 @@ public final class MemoryPolicy {
         int copies = limits.carrier.copies;
         long grantedBytes = limits.maxWriteBytes;
         long ofReplicas = hasRaftLog() ? grantedBytes / 3 * 2 : grantedBytes; // with three nodes, a sixth of their room
-        return Math.max(limits.headroomBytes / copies, Math.min(workingBytes() / copies, ofReplicas));
+        return Math.max(limits.headroomBytes / copies, Math.min(freeHeapBytes() / copies, ofReplicas));
     }
 
     /**
@@ -310,22 +310,22 @@ public final class MemoryPolicy {
 
     /** The limit for the values of running scripts. */
     public long maxScriptBytes() {
-        return workingBytes();
+        return freeHeapBytes();
     }
 
-    /** The working memory that a node has even at its highest limit. No value may need more to be loaded. */
+    /** The free heap that a node has even at its highest limit. No value may need more to be loaded. */
     public long maxLoadingBytes() {
         return limits.defaultLimitBytes / SPARE_DIVISOR;
     }
 
     /** Whether all {@link MemoryReservations} together may have this size. */
     boolean mayReserve(long totalBytes) {
-        return totalBytes <= workingBytes() - usage.clientBytes() - usage.snapshotBytes();
+        return totalBytes <= freeHeapBytes() - usage.clientBytes() - usage.snapshotBytes();
     }
 
     /** Whether so many bytes of flushed keys and new objects fit into the heap. If not, the keys must be freed now. */
     public boolean mayFreeLazily(long bytes) {
-        return bytes <= freeBytes();
+        return bytes <= unusedHeapBytes();
     }
 
     // ---- clients ----
@@ -334,7 +334,7 @@ public final class MemoryPolicy {
      * What the buffers of all clients may keep. A replica can't wait for their eviction when a granted write arrives.
      */
     public long maxClientBytes() {
-        return Math.max(freeBytes() - limits.grantedBytes, limits.headroomBytes);
+        return Math.max(unusedHeapBytes() - limits.grantedBytes, limits.headroomBytes);
     }
 
     /** The same for clients that have not logged in. Most memory is left to users, for large requests and replies. */
@@ -346,12 +346,12 @@ public final class MemoryPolicy {
 
     /** What this node divides into allowances for the primaries that write to it. Negative if it has too much. */
     public long grantableBytes() {
-        return freeBytes();
+        return unusedHeapBytes();
     }
 
     /** The limit for the writes that wait to be sent: in all replication streams, or to one replica that runs Redis. */
     public long maxBacklogBytes() {
-        return workingBytes() / 2;
+        return freeHeapBytes() / 2;
     }
 
     /**
@@ -376,7 +376,7 @@ public final class MemoryPolicy {
      * its watermark. It evicts the rest once it is a member. Until then, the heap must hold the group.
      */
     public long bytesToBeginSync(long missingBytes) {
-        return isCache() && missingBytes <= freeBytes()
+        return isCache() && missingBytes <= unusedHeapBytes()
                 ? Math.min(missingBytes, (limitBytes() - watermarkBytes()) / 2)
                 : missingBytes;
     }
@@ -432,7 +432,7 @@ public final class MemoryPolicy {
 
     /** The limit for the writes that a replica holds back during a repair. */
     public long maxHeldForRepairBytes() {
-        return workingBytes() / 4;
+        return freeHeapBytes() / 4;
     }
 
     /** The limit for the writes of a primary while it answers a repair. It is well below what a replica holds back. */
@@ -442,20 +442,20 @@ public final class MemoryPolicy {
 
     /** Whether a repair may keep an old value while a new one of this size arrives. */
     public boolean mayKeepOldValue(long newValueBytes) {
-        return newValueBytes <= workingBytes() / 2;
+        return newValueBytes <= freeHeapBytes() / 2;
     }
 
     // ---- snapshots, the AOF and imports ----
 
     /**
-     * Above a quarter of the working memory, writes wait for the largest snapshot. Above half, it is given up.
+     * Above a quarter of the free heap, writes wait for the largest snapshot. Above half, it is given up.
      *
      * @param copiedBytes the copies of old values
      * @param removedBytes old values that stay in their place. They count only when new keys need their room
      */
     SnapshotPressure snapshotPressure(long copiedBytes, long removedBytes) {
         long inPlaceBytes = Math.min(removedBytes, roomForDataBytes());
-        long roomBytes = Math.max(0, workingBytes() - inPlaceBytes);
+        long roomBytes = Math.max(0, freeHeapBytes() - inPlaceBytes);
         long bytes = copiedBytes + removedBytes - inPlaceBytes;
         if (bytes > roomBytes / 2) {
             return SnapshotPressure.GIVE_UP;
@@ -480,6 +480,6 @@ public final class MemoryPolicy {
 
     /** The largest value of such a source that can be decoded now. */
     public long maxImportedValueBytes() {
-        return workingBytes();
+        return freeHeapBytes();
     }
 }

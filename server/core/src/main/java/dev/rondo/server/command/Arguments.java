@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.encoding.LongDouble;
+import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
 import java.math.BigInteger;
 import java.util.function.Function;
@@ -85,6 +86,25 @@ public final class Arguments {
         return (int) value;
     }
 
+    /** Parses an integer whose sign has a meaning of its own, so that it must be possible to negate it. */
+    public static long toNegatableLong(byte[] bytes) {
+        long number = toLong(bytes);
+        if (number == Long.MIN_VALUE) {
+            throw new CommandException(
+                    "ERR value is out of range, value must between " + -Long.MAX_VALUE + " and " + Long.MAX_VALUE);
+        }
+        return number;
+    }
+
+    /** Parses a number as a score is parsed. Throws {@code error} for any other argument. */
+    public static double toDouble(byte[] bytes, String error) {
+        double value = ScoreText.parse(bytes);
+        if (Double.isNaN(value)) {
+            throw new CommandException(error);
+        }
+        return value;
+    }
+
     /**
      * Converts the timeout of a blocking command from seconds, which may have decimals, to milliseconds, rounded up. 0
      * means no timeout.
@@ -94,7 +114,7 @@ public final class Arguments {
         if (number == null && !LongDouble.isInfinity(seconds)) {
             throw new CommandException("ERR timeout is not a float or out of range");
         }
-        long ms = number != null ? number.thousandfoldCeiling() : seconds[0] == '-' ? Long.MIN_VALUE : Long.MAX_VALUE;
+        long ms = number != null ? number.ceilingTimesThousand() : seconds[0] == '-' ? Long.MIN_VALUE : Long.MAX_VALUE;
         if (ms < 0) {
             throw new CommandException("ERR timeout is negative");
         }
@@ -117,6 +137,15 @@ public final class Arguments {
     /** Whether the word is among the arguments from an index on. */
     public static boolean contains(byte[][] arguments, int from, String lowerCaseWord) {
         return Stream.of(arguments).skip(from).anyMatch(argument -> is(argument, lowerCaseWord));
+    }
+
+    /** Whether an argument is the first of two lower-case words. It is a syntax error if it is neither. */
+    public static boolean isFirstOf(byte[] bytes, String first, String second) {
+        boolean isFirst = is(bytes, first);
+        if (!isFirst && !is(bytes, second)) {
+            throw CommandException.syntax();
+        }
+        return isFirst;
     }
 
     /** Parses a glob pattern. */

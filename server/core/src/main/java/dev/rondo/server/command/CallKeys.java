@@ -113,7 +113,7 @@ public final class CallKeys {
 
     /** Marks the key as used, even if the client has requested CLIENT NO-TOUCH. */
     public void touch(Entry entry) {
-        call.databases().memory().used(entry, call.nowMs(), call.random());
+        call.databases().memory().eviction().used(entry, call.nowMs(), call.random());
     }
 
     /**
@@ -177,7 +177,7 @@ public final class CallKeys {
         Slot home = slotOf(key);
         if (present == null) {
             return add(
-                    home, key, StringValue.padded(old, minLength, home.memory().chunks()));
+                    home, key, StringValue.padded(old, minLength, home.memory().allocator().chunks()));
         }
         StringEditing.prepare(home, present, minLength);
         return present;
@@ -249,7 +249,7 @@ public final class CallKeys {
     private Entry add(Slot home, byte[] key, Object value) {
         byte[] stored = call.stored(key);
         Entry entry = home.add(stored, hashOf(stored), value);
-        call.databases().memory().added(entry, call.nowMs());
+        call.databases().memory().eviction().added(entry, call.nowMs());
         events.publish(EventClass.NEW, "new", home, key);
         return entry;
     }
@@ -326,7 +326,7 @@ public final class CallKeys {
         Slot home = slotOf(entry);
         home.changed(entry);
         home.setVersion(entry, effects.stamp(home));
-        call.databases().memory().modified(entry, call.nowMs());
+        call.databases().memory().eviction().modified(entry, call.nowMs());
         home.listeners().touchedQuietly(entry.key());
         effects.markDirty();
     }
@@ -368,7 +368,7 @@ public final class CallKeys {
     /** Sets the version of a changed entry and sends all notifications. The slot already contains the change. */
     private void written(Slot home, Entry entry) {
         home.setVersion(entry, effects.stamp(home));
-        call.databases().memory().modified(entry, call.nowMs());
+        call.databases().memory().eviction().modified(entry, call.nowMs());
         home.listeners().touched(entry, call.callerOrNull());
         effects.markDirty();
         reclaimLater(home);

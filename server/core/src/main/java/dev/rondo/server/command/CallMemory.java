@@ -4,7 +4,9 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.memory.MemoryPolicy;
+import dev.rondo.server.memory.MemoryReservations;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.MemoryBudget;
 
@@ -14,15 +16,16 @@ import dev.rondo.server.resp.MemoryBudget;
  */
 public final class CallMemory {
     private final Call call;
-    private final MemoryUse memory;
+    private final MemoryPolicy policy;
     private final MemoryReservation growth;
     private final MemoryReservation working;
 
-    CallMemory(Call call, MemoryUse memory) {
+    CallMemory(Call call, NodeMemory memory) {
         this.call = call;
-        this.memory = memory;
-        this.growth = new MemoryReservation(memory::tryReserveGrowth, memory::releaseGrowth);
-        this.working = new MemoryReservation(memory::tryReserve, memory::release);
+        this.policy = memory.policy();
+        MemoryReservations account = memory.reservations();
+        this.growth = new MemoryReservation(account::tryReserveGrowth, account::releaseGrowth);
+        this.working = new MemoryReservation(account::tryReserve, account::release);
     }
 
     /**
@@ -38,7 +41,7 @@ public final class CallMemory {
 
     /** Rejects the command if one value would exceed the node's limit. A cache would evict all its keys for it. */
     public void requireFit(long valueBytes) {
-        if (valueBytes > MemoryBudget.UNRESERVED_BYTES && !call.mustObey() && valueBytes > memory.nominalLimitBytes()) {
+        if (!call.mustObey() && !policy.mayStoreValue(valueBytes)) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }
@@ -77,7 +80,7 @@ public final class CallMemory {
         if (bytes <= MemoryBudget.UNRESERVED_BYTES || call.mustObey()) {
             return;
         }
-        if (2 * bytes > memory.clientLimitBytes()) { // the request itself may not be measured yet
+        if (!policy.mayCopy(bytes)) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
         working.add(bytes);
@@ -92,9 +95,9 @@ public final class CallMemory {
         long scriptEffectBytes = call.effects().scriptBytes();
         // The effects of a script stay on the heap until it ends, and are then encoded.
         boolean hasTooManyEffects =
-                scriptEffectBytes > MemoryBudget.UNRESERVED_BYTES && 2 * scriptEffectBytes > memory.clientLimitBytes();
+                !policy.mayCopy(scriptEffectBytes);
         if (hasTooManyEffects
-                || call.spec().is(Flag.DENYOOM) && !memory.mayGrowBy(Effects.sizeBytes(call.arguments()))) {
+                || call.spec().is(Flag.DENYOOM) && !policy.mayGrowBy(Effects.sizeBytes(call.arguments()))) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
     }

@@ -5,11 +5,12 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionDebts;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.EvictionRules;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.EvictionRequests;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
+import dev.rondo.server.memory.MemoryPolicy;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -24,8 +25,8 @@ import java.util.function.LongSupplier;
  * <ul>
  *   <li>It must be called with no slot locked. It takes one lock at a time and never waits for a lock.
  *   <li>It evicts only from slots that this node serves, and skips slots that a script occupies.
- *   <li>A node with replicas evicts only its {@link EvictionDebts}. Otherwise the writes of other primaries would
- *       drive out all of its own keys.
+ *   <li>A node with replicas evicts only for its {@link EvictionRequests}. Otherwise the writes of other primaries
+ *       would drive out all of its own keys.
  *   <li>An eviction has the same consequences as a deletion by a command: an effect, a keyspace event, and
  *       notifications for clients that watch or cache the key.
  * </ul>
@@ -48,15 +49,11 @@ public final class Evictor {
     /** The same in bytes, because other threads may be evicting the same excess. */
     private static final int BYTES_PER_STEP = 16 << 10;
 
-    /** A write evicts this many times its size, so that a node that is too full gets emptier. */
-    private static final int PACE = 2;
-    /** About what a new key takes besides its name and value. */
-    private static final int KEY_OVERHEAD_BYTES = 64;
-
     private final NodeRuntime runtime;
     private final Databases databases;
-    private final MemoryUse memory;
-    private final EvictionDebts debts;
+    private final NodeMemory memory;
+    private final MemoryPolicy memoryPolicy;
+    private final EvictionRequests requests;
     private final BooleanSupplier mayEvict;
     private final Clock clock;
     private final Call call;
@@ -68,7 +65,7 @@ public final class Evictor {
     private long sampledAtMs;
     private long nowMs;
     private long evictedBytes;
-    private long aheadBytes; // what keepPace has evicted beyond its aim
+    private long aheadBytes; // what keepPace has evicted beyond its target
 
     /**
      * @param call removes the keys; only this evictor may use it
@@ -81,42 +78,39 @@ public final class Evictor {
         this.mayEvict = mayEvict;
         databases = call.databases();
         memory = databases.memory();
-        debts = memory.debts();
+        memoryPolicy = memory.policy();
+        requests = memory.eviction().requests();
         sample = new Sample(databases, call.random());
     }
 
     /** Whether room must be made before a request. */
     public boolean isNecessary() {
-        return memory.needsRoom() || debts.isAnyOpen();
+        return memoryPolicy.needsRoom() || requests.isAnyOpen();
     }
 
     /**
-     * Evicts in proportion to a write, while this node is too full or has debts. The usual time for a request is too
-     * short if large values replace small ones.
+     * Evicts in proportion to a write, while this node is too full or owners request it. The usual time for a request
+     * is too short if large values replace small ones.
      */
     public void keepPace(long writtenBytes) {
-        boolean isTooFull = ownExcessBytes() > 0;
-        if (!(isTooFull || debts.isAnyOpen()) || !mayEvict.getAsBoolean()) {
+        boolean isTooFull = memoryPolicy.excessBytes() > 0;
+        if (!(isTooFull || requests.isAnyOpen()) || !mayEvict.getAsBoolean()) {
             return;
         }
-        aheadBytes -= Math.min(PACE * (writtenBytes + KEY_OVERHEAD_BYTES), memory.clientLimitBytes());
-        long aimBytes = evictedBytes - aheadBytes;
+        aheadBytes -= memoryPolicy.bytesToEvictForWrite(writtenBytes);
+        long targetBytes = evictedBytes - aheadBytes;
         evict(
-                () -> Math.min(aimBytes - evictedBytes, isTooFull ? ownExcessBytes() : debts.leastOpenBytes()),
-                isTooFull ? any -> true : debts::isOpenFor,
+                () -> Math.min(
+                        targetBytes - evictedBytes, isTooFull ? memoryPolicy.excessBytes() : requests.leastOpenBytes()),
+                isTooFull ? any -> true : requests::isOpenFor,
                 MAX_NS);
-        aheadBytes = Math.max(0, evictedBytes - aimBytes);
-    }
-
-    /** What this node evicts without waiting for debts, which can come late. */
-    private long ownExcessBytes() {
-        return memory.bytesAbove(memory.evictsAlone() ? memory.limitBytes() : memory.toleratedBytes());
+        aheadBytes = Math.max(0, evictedBytes - targetBytes);
     }
 
     /** Evicts so many bytes, also if memory is not exhausted, as far as the time for a request allows. */
     public void evictBytes(long bytes) {
-        long aimBytes = evictedBytes + bytes;
-        evict(() -> mayEvict.getAsBoolean() ? aimBytes - evictedBytes : 0, any -> true, MAX_NS);
+        long targetBytes = evictedBytes + bytes;
+        evict(() -> mayEvict.getAsBoolean() ? targetBytes - evictedBytes : 0, any -> true, MAX_NS);
     }
 
     /** Makes room before a request. Returns false if memory is exhausted and no key may be evicted. */
@@ -130,17 +124,17 @@ public final class Evictor {
      */
     public boolean makeRoom(long budgetNs) {
         if (!mayEvict.getAsBoolean()) {
-            memory.exceeds(false);
+            memory.eviction().exceeds(false);
             return true;
         }
-        if (memory.evictsAlone() && memory.isOver()) {
-            evict(this::ownExcessBytes, any -> true, budgetNs);
+        if (memoryPolicy.mustEvictAlone()) {
+            evict(memoryPolicy::excessBytes, any -> true, budgetNs);
         } else {
-            evict(debts::leastOpenBytes, debts::isOpenFor, budgetNs);
+            evict(requests::leastOpenBytes, requests::isOpenFor, budgetNs);
         }
-        boolean isOver = memory.isOver();
-        memory.exceeds(isOver);
-        return !isOver || !memory.isFull();
+        boolean isOver = memoryPolicy.isOverLimit();
+        memory.eviction().exceeds(isOver);
+        return !isOver || !memoryPolicy.isFull();
     }
 
     static long budgetNs(int tenacity) {
@@ -177,9 +171,9 @@ public final class Evictor {
 
     /** Takes one step towards freeing so many bytes. Returns false if no victim was left. */
     private boolean evictVictims(long bytes, IntPredicate from) {
-        long aimBytes = evictedBytes + Math.min(bytes, BYTES_PER_STEP);
+        long targetBytes = evictedBytes + Math.min(bytes, BYTES_PER_STEP);
         int evicted = 0;
-        while (evicted < KEYS_PER_STEP && evictedBytes < aimBytes) {
+        while (evicted < KEYS_PER_STEP && evictedBytes < targetBytes) {
             int key = victims.next();
             if (key == Victims.NONE) {
                 break;
@@ -193,7 +187,7 @@ public final class Evictor {
     /** Takes a new sample. Returns false if the node has no key that the policy evicts. */
     private boolean chooseVictims(IntPredicate from) {
         EvictionPolicy policy = rules.policy();
-        if (!memory.hasKeys(policy.isVolatileOnly())) {
+        if (!memoryPolicy.mayEvict()) {
             return false;
         }
         sample.renew(policy.isVolatileOnly(), from, nowMs);
@@ -202,7 +196,7 @@ public final class Evictor {
         if (expired > 0) {
             victims = RankedVictims.firstToExpire(sample, expired);
         } else if (policy == EvictionPolicy.ALLKEYS_S3FIFO) {
-            victims = new S3FifoVictims(sample, memory.ghosts(), rules, nowMs);
+            victims = new S3FifoVictims(sample, memory.eviction().ghosts(), rules, nowMs);
         } else {
             victims = RankedVictims.byPolicy(sample, rules, nowMs);
         }
@@ -221,7 +215,7 @@ public final class Evictor {
             }
             long freedBytes = beforeBytes - slot.bytes();
             evictedBytes += freedBytes;
-            debts.evicted(slot, freedBytes);
+            requests.evicted(slot, freedBytes);
             return slot;
         });
     }

@@ -23,7 +23,7 @@ public final class Databases {
     private final DataTypes types;
     private final boolean isSharded;
     private final TrackingTable tracking;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final AtomicInteger flushes = new AtomicInteger();
     private volatile List<Keyspace> existing;
     private volatile Limits limits = Limits.DEFAULT;
@@ -56,7 +56,7 @@ public final class Databases {
 
     private Databases(NodeRuntime runtime, int count, Slot.Role roleOfNewSlots, DataTypes types, boolean isSharded) {
         this.tracking = new TrackingTable(runtime);
-        this.memory = new MemoryUse(runtime);
+        this.memory = new NodeMemory(runtime);
         this.isSharded = isSharded;
         this.keyspaces = new AtomicReferenceArray<>(count);
         this.roleOfNewSlots = roleOfNewSlots;
@@ -64,7 +64,7 @@ public final class Databases {
         Keyspace first = create(0);
         this.existing = List.of(first);
         keyspaces.set(0, first);
-        memory.slabs().moveWith(new RecordMover(memory.slabs(), this::existing));
+        memory.allocator().slabs().moveWith(new RecordMover(memory.allocator().slabs(), this::existing));
     }
 
     /** Lets keys and hash fields expire only at times that the cluster agrees on. */
@@ -190,8 +190,8 @@ public final class Databases {
         return tracking;
     }
 
-    /** The memory accounting of the node. */
-    public MemoryUse memory() {
+    /** The memory of the node. */
+    public NodeMemory memory() {
         return memory;
     }
 

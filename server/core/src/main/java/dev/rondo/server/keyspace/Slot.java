@@ -58,20 +58,22 @@ public final class Slot extends ReservableLock {
     private final SlotDeletions deletions;
     private AttachedViews views = AttachedViews.NONE;
     private int viewEpoch;
-    private final MemoryUse memory;
+    private final NodeMemory memory;
+    private final Allocator allocator;
     private final SlotIndexes contents;
     private long bytes; // of the entries
     private long changedBytes; // added and removed since the slot was locked
     private long expiringBytes; // of the entries with an expiry
     private Map<String, byte[]> metadata = Map.of(); // the map never changes
 
-    public Slot(int database, int index, TrackingTable tracking, MemoryUse memory, SlotIndexes contents) {
+    public Slot(int database, int index, TrackingTable tracking, NodeMemory memory, SlotIndexes contents) {
         this.contents = contents;
         this.database = database;
         this.index = index;
         this.memory = memory;
+        this.allocator = memory.allocator();
         // Objects lie in the order of their creation. Those that each request uses share cache lines with the lock.
-        this.entries = new Records(memory.slabs(), index);
+        this.entries = new Records(allocator.slabs(), index);
         this.position = new SlotPosition(this);
         this.listeners = new SlotListeners(this, tracking, contents.tracked);
         this.expiry = new ExpirySearch();
@@ -126,7 +128,7 @@ public final class Slot extends ReservableLock {
 
     @Override
     void unlocked(long changed) {
-        memory.slabs().keepPace(changed);
+        allocator.slabs().keepPace(changed);
     }
 
     @Override
@@ -194,12 +196,12 @@ public final class Slot extends ReservableLock {
         role = newRole;
         if (isServed() != wasServed) {
             listeners.tellWatchers(key -> true); // only the primary sees every change in time
-            memory.roleChanged(!wasServed, bytes);
-            memory.resizedExpiring(wasServed ? -expiringBytes : expiringBytes);
+            memory.usage().roleChanged(!wasServed, bytes);
+            memory.usage().resizedExpiring(wasServed ? -expiringBytes : expiringBytes);
         }
         inSync = complete;
         whole = complete || whole && newRole != Role.ABSENT;
-        contents.tally.noteRole(this);
+        contents.keyCounts.noteRole(this);
         listeners.announceRole();
         releaseParked();
     }
@@ -286,21 +288,21 @@ public final class Slot extends ReservableLock {
      * the only key and writes it again does not hide the slot. Requires no lock.
      */
     public boolean mayHaveKeys() {
-        return entries.size() > 0 || contents.tally.hasPublishedKeys(index);
+        return entries.size() > 0 || contents.keyCounts.hasPublishedKeys(index);
     }
 
     /** The counts of all slots of the keyspace. Requires no lock. */
-    public KeyCounts tally() {
-        return contents.tally;
+    public KeyCounts keyCounts() {
+        return contents.keyCounts;
     }
 
     private void countKeys(KeyCounts.OfDatabase counts, int more) {
-        contents.tally.addKeys(counts, index, more);
+        contents.keyCounts.addKeys(counts, index, more);
         unpublishedSizes |= 1L << counts.prefix();
     }
 
     private void recount() {
-        contents.tally.recount(this);
+        contents.keyCounts.recount(this);
         unpublishedSizes = -1L;
     }
 
@@ -312,7 +314,7 @@ public final class Slot extends ReservableLock {
     public void publishSize() {
         assert isLockedByMe();
         if (unpublishedSizes != 0) {
-            contents.tally.publishKeys(index, unpublishedSizes);
+            contents.keyCounts.publishKeys(index, unpublishedSizes);
             unpublishedSizes = 0;
         }
     }
@@ -360,9 +362,9 @@ public final class Slot extends ReservableLock {
         return (isLocked() ? 1 : 0) + entries.size() + (int) position.sequence() + (listeners.hasTracked() ? 1 : 0);
     }
 
-    /** See {@link HandleTable#glance}. Finds nothing while another thread uses the slot. */
-    long glance(int hash) {
-        return isLocked() ? Slabs.NONE : entries.table().glance(hash);
+    /** See {@link HandleTable#peek}. Finds nothing while another thread uses the slot. */
+    long peek(int hash) {
+        return isLocked() ? Slabs.NONE : entries.table().peek(hash);
     }
 
     /**
@@ -377,8 +379,8 @@ public final class Slot extends ReservableLock {
     public Entry add(byte[] key, int hash, Object value) {
         assert isLockedByMe();
         announceMove(value);
-        KeyCounts.OfDatabase counts = contents.tally.changing(StoredKey.databaseOf(key)); // it may need memory
-        Entry entry = entries.add(key, hash, StringValue.stored(value, memory.chunks()));
+        KeyCounts.OfDatabase counts = contents.keyCounts.changing(StoredKey.databaseOf(key)); // it may need memory
+        Entry entry = entries.add(key, hash, StringValue.stored(value, allocator.chunks()));
         entry.viewEpoch(viewEpoch);
         countKeys(counts, 1);
         contents.keys.add(index);
@@ -402,7 +404,7 @@ public final class Slot extends ReservableLock {
         Object old = entry.unpacked();
         announceMove(value);
         long before = Footprint.accounted(entry);
-        entries.setValue(entry, StringValue.stored(value, memory.chunks()));
+        entries.setValue(entry, StringValue.stored(value, allocator.chunks()));
         noteValue(entry, before);
         views.dropped(entry, old == value ? null : old);
         if (old != value) {
@@ -413,8 +415,8 @@ public final class Slot extends ReservableLock {
 
     private void release(@Nullable Object value) {
         memory.quarantined().count(entries, value, -1);
-        memory.storedChunks().removed(entries, value);
-        StringValue.release(value, memory.chunks());
+        allocator.storedChunks().removed(entries, value);
+        StringValue.release(value, allocator.chunks());
     }
 
     /** Makes a packed string "raw", and fills it with zeros up to a length. Returns false if that can't be packed. */
@@ -472,7 +474,7 @@ public final class Slot extends ReservableLock {
     /** Takes note of a new or changed value. The account had {@code bytesBefore} for its entry. */
     private void noteValue(Entry entry, long bytesBefore) {
         long growth = Footprint.account(entry) - bytesBefore;
-        memory.storedChunks().stored(entries, entry.unpacked());
+        allocator.storedChunks().stored(entries, entry.unpacked());
         resized(entry, growth);
         if (expiry.noteParts(entry)) {
             contents.noteExpiry(this);
@@ -481,9 +483,9 @@ public final class Slot extends ReservableLock {
             packLater(entry);
         }
         if (growth > 0) {
-            memory.lazyFree().keepPace(growth);
+            allocator.lazyFree().keepPace(growth);
             if (entry.unpacked() != null && !entry.mayPack()) {
-                memory.freeFlushedFor(growth);
+                allocator.freeFlushedFor(growth);
             }
         }
     }
@@ -526,25 +528,25 @@ public final class Slot extends ReservableLock {
     private void resizedExpiring(long byBytes) {
         expiringBytes += byBytes;
         if (byBytes != 0 && isServed()) {
-            memory.resizedExpiring(byBytes);
+            memory.usage().resizedExpiring(byBytes);
         }
     }
 
     private void resized(long byBytes) {
         if (byBytes != 0) {
             bytes += byBytes;
-            contents.tally.noteBytes(this);
-            memory.resized(isServed(), byBytes);
+            contents.keyCounts.noteBytes(this);
+            memory.usage().resized(isServed(), byBytes);
         }
     }
 
     private void countExpiring(Entry entry, int more) {
         expiry.count(more);
-        contents.tally.addExpiring(contents.tally.changing(entry.prefix()), index, more);
+        contents.keyCounts.addExpiring(contents.keyCounts.changing(entry.prefix()), index, more);
     }
 
-    /** The account of the node. */
-    public MemoryUse memory() {
+    /** The memory of the node. */
+    public NodeMemory memory() {
         return memory;
     }
 
@@ -616,7 +618,7 @@ public final class Slot extends ReservableLock {
     void takeOut(Entry removed) {
         assert isLockedByMe();
         entries.remove(removed);
-        countKeys(contents.tally.changing(removed.prefix()), -1);
+        countKeys(contents.keyCounts.changing(removed.prefix()), -1);
         keepInViews(removed);
         resized(removed, -Footprint.accounted(removed));
         views.dropped(removed, removed.unpacked());
@@ -709,14 +711,14 @@ public final class Slot extends ReservableLock {
         deletions.noteRemoved(this::snapshot);
         reclaim();
         Records removed = entries;
-        ClearedEntries cleared = new ClearedEntries(removed, bytes, memory.lazyFree());
+        ClearedEntries cleared = new ClearedEntries(removed, bytes, allocator.lazyFree());
         if (entries.size() > 0 || views.all().length > 0) {
-            entries = new Records(memory.slabs(), index);
+            entries = new Records(allocator.slabs(), index);
         }
         long clearedBytes = bytes;
         resized(-bytes);
         memory.quarantined().cleared(removed);
-        memory.storedChunks().cleared(removed);
+        allocator.storedChunks().cleared(removed);
         views.clearing(cleared, clearedBytes);
         cleared.release();
         resizedExpiring(-expiringBytes);

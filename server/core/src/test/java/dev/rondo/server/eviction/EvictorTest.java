@@ -1,16 +1,16 @@
 package dev.rondo.server.eviction;
 
 import static dev.rondo.server.keyspace.Entry.NO_EXPIRY;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_RANDOM;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_S3FIFO;
-import static dev.rondo.server.keyspace.EvictionPolicy.VOLATILE_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_RANDOM;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_S3FIFO;
+import static dev.rondo.server.memory.EvictionPolicy.VOLATILE_LRU;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.keyspace.EvictionPolicy;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -25,9 +25,9 @@ class EvictorTest {
     private final SimulatedCache cache = new SimulatedCache();
 
     private void shrinkTo(int percent, EvictionPolicy policy) {
-        cache.limit(cache.memory.storedBytes() * percent / 100, policy);
+        cache.limit(cache.memory.usage().storedBytes() * percent / 100, policy);
         assertTrue(cache.makeRoom());
-        assertFalse(cache.memory.isOver());
+        assertFalse(cache.memory.policy().isOverLimit());
     }
 
     @Test
@@ -36,11 +36,11 @@ class EvictorTest {
             cache.fill(slot, 1, NO_EXPIRY);
         }
         cache.fill(9000, 96 * 32, NO_EXPIRY);
-        Set<Hand.Part> passed = new HashSet<>();
+        Set<SamplingCursor.Part> passed = new HashSet<>();
         for (int seed : List.of(1, 2)) {
-            Hand hand = new Hand(cache.databases, new SplittableRandom(seed));
-            hand.advance(false, any -> true);
-            for (Hand.Part part = hand.next(); part != null; part = hand.next()) {
+            SamplingCursor cursor = new SamplingCursor(cache.databases, new SplittableRandom(seed));
+            cursor.advance(false, any -> true);
+            for (SamplingCursor.Part part = cursor.next(); part != null; part = cursor.next()) {
                 assertTrue(passed.add(part));
             }
         }
@@ -85,7 +85,7 @@ class EvictorTest {
         for (int key = 0; key < 10; key++) {
             cache.use(2, key, NO_EXPIRY);
         }
-        cache.evictor.evictBytes(cache.memory.storedBytes() / 5);
+        cache.evictor.evictBytes(cache.memory.usage().storedBytes() / 5);
         assertEquals(List.of(0, 10), List.of(cache.slot(1).size(), cache.slot(2).size()));
     }
 

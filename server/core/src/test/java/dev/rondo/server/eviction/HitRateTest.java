@@ -1,11 +1,11 @@
 package dev.rondo.server.eviction;
 
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_S3FIFO;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_S3FIFO;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionPolicy;
+import dev.rondo.server.memory.EvictionPolicy;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -125,12 +125,12 @@ class HitRateTest {
         return key -> {
             if (++requests[0] % (CAPACITY / 10) == 0) {
                 cache.nowMs += 1000;
-                cache.memory.other(0); // counts the ghost queue
+                cache.memory.usage().otherBytes(cache.memory.eviction().ghosts().sizeBytes());
             }
             if (cache.use(key % SLOTS, key, Entry.NO_EXPIRY)) {
                 return true;
             } else if (++misses[0] == CAPACITY) {
-                cache.limit(cache.memory.storedBytes(), policy);
+                cache.limit(cache.memory.usage().storedBytes(), policy);
             }
             cache.makeRoom();
             return false;

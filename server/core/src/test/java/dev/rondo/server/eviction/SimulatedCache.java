@@ -7,10 +7,10 @@ import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.EvictionRules;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.resp.Ascii;
 import java.util.SplittableRandom;
 
@@ -19,7 +19,7 @@ final class SimulatedCache {
     private static final byte[] VALUE = new byte[100];
 
     final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
-    final MemoryUse memory = databases.memory();
+    final NodeMemory memory = databases.memory();
     final CommandStats.Shard stats = new CommandStats(0).newShard();
     long nowMs = 1_800_000_000_000L;
 
@@ -46,12 +46,12 @@ final class SimulatedCache {
         try {
             Entry entry = slot.find(key);
             if (entry != null) {
-                memory.used(entry, nowMs, random);
+                memory.eviction().used(entry, nowMs, random);
                 return true;
             }
             entry = slot.add(key, VALUE);
             slot.setExpiry(entry, expireAtMs);
-            memory.added(entry, nowMs);
+            memory.eviction().added(entry, nowMs);
             return false;
         } finally {
             slot.unlock();

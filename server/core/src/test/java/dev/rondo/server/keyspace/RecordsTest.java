@@ -28,13 +28,13 @@ import org.junit.jupiter.api.Timeout;
 class RecordsTest {
     private static final byte[] KEY = Ascii.bytes("key");
 
-    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
+    private final NodeMemory memory = new NodeMemory(NodeRuntime.system());
     private final Slot slot = newSlot();
 
-    private record State(Key value, long expireAtMs, long version, int useMark) {
+    private record State(Key value, long expireAtMs, long version, int lruField) {
         static State of(Entry entry) {
             return new State(
-                    new Key(StringValue.bytes(entry.value())), entry.expireAtMs(), entry.version(), entry.useMark());
+                    new Key(StringValue.bytes(entry.value())), entry.expireAtMs(), entry.version(), entry.lruField());
         }
     }
 
@@ -72,12 +72,13 @@ class RecordsTest {
 
     /** The memory in use, in records with a key of three bytes and a number. */
     private double smallRecords() {
-        return (double) memory.slabs().liveBytes() / Slabs.footprint(RecordLayout.length(KEY.length, Long.BYTES));
+        return (double) memory.allocator().slabs().liveBytes()
+                / Slabs.footprint(RecordLayout.length(KEY.length, Long.BYTES));
     }
 
     private double recordsAfterFreeing() {
         slot.reclaim();
-        memory.lazyFree().run(Long.MAX_VALUE);
+        memory.allocator().lazyFree().run(Long.MAX_VALUE);
         return smallRecords();
     }
 
@@ -108,7 +109,7 @@ class RecordsTest {
             each.clear();
         }
         assertEquals(0, recordsAfterFreeing());
-        assertEquals(0, memory.lazyFree().pendingKeys());
+        assertEquals(0, memory.allocator().lazyFree().pendingKeys());
     }
 
     private static void change(Slot slot, Map<Key, State> model, byte[] key, Random random) {
@@ -121,7 +122,7 @@ class RecordsTest {
             entry = slot.add(key, value);
             slot.setExpiry(entry, state.expireAtMs);
             slot.setVersion(entry, state.version);
-            entry.useMark(state.useMark);
+            entry.lruField(state.lruField);
             model.put(new Key(key), state);
             return;
         }
@@ -136,7 +137,7 @@ class RecordsTest {
             }
             default -> {
                 slot.setValue(entry, value);
-                model.put(new Key(key), new State(new Key(value), old.expireAtMs, old.version, old.useMark));
+                model.put(new Key(key), new State(new Key(value), old.expireAtMs, old.version, old.lruField));
             }
         }
     }
@@ -160,7 +161,7 @@ class RecordsTest {
                 Entry::version,
                 Entry::expireAtMs,
                 Entry::valueEnd,
-                entry -> entry.useMark(1),
+                entry -> entry.lruField(1),
                 entry -> slot.setValue(entry, 3L),
                 entry -> slot.setExpiry(entry, 3),
                 entry -> slot.remove(entry, 0));
@@ -250,7 +251,7 @@ class RecordsTest {
         List<Keyspace> keyspaces = List.of(
                 new Keyspace(0, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), memory),
                 new Keyspace(1, DataTypes.STRINGS_ONLY, new TrackingTable(NodeRuntime.system()), memory));
-        RecordMover mover = new RecordMover(memory.slabs(), () -> keyspaces);
+        RecordMover mover = new RecordMover(memory.allocator().slabs(), () -> keyspaces);
         Slot one = Locked.lock(keyspaces.get(0).slotOf(KEY));
         Slot other = Locked.lock(keyspaces.get(1).slotOf(KEY));
         long handle = one.add(KEY, 1L).handle();

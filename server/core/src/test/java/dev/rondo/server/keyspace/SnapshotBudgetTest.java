@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.memory.SnapshotBudget;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,17 +14,18 @@ import org.junit.jupiter.api.Test;
 class SnapshotBudgetTest {
     private static final long MB = 1 << 20;
 
-    private final MemoryUse memory = new MemoryUse(NodeRuntime.system());
+    private final NodeMemory memory = new NodeMemory(NodeRuntime.system());
     private long nowMs;
     private int drops;
-    private final SnapshotBudget budget = new SnapshotBudget(memory, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
+    private final SnapshotBudget budget =
+            new SnapshotBudget(memory.policy(), memory.usage(), () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
     private final SnapshotBudget.Account snapshot = budget.open(() -> drops++);
 
     @BeforeEach
     void fill() {
-        memory.heapBytes(100 * MB);
-        memory.headroomBytes(16 * MB);
-        memory.other(100 * MB);
+        memory.limits().heapBytes(100 * MB);
+        memory.limits().headroomBytes(16 * MB);
+        memory.usage().otherBytes(100 * MB);
     }
 
     @Test
@@ -65,10 +67,10 @@ class SnapshotBudgetTest {
 
     @Test
     void flushedKeysCountOnlyWhenNewKeysNeedTheirRoom() {
-        memory.other(0);
+        memory.usage().otherBytes(0);
         snapshot.removed(100 * MB);
         assertFalse(budget.holdsWrites() || snapshot.isGivenUp());
-        memory.other(9 * MB);
+        memory.usage().otherBytes(9 * MB);
         budget.tick();
         assertTrue(snapshot.isGivenUp());
     }

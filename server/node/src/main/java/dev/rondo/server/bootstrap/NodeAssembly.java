@@ -72,9 +72,9 @@ import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.gateway.Gateway;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.EffectCarrier;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EffectCarrier;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
@@ -191,7 +191,7 @@ final class NodeAssembly {
                 ? Databases.sharded(
                         runtime, Math.max(config.get(Config.DATABASES), config.get(Config.CLUSTER_DATABASES)), types)
                 : new Databases(runtime, config.get(Config.DATABASES), Slot.Role.PRIMARY, types);
-        databases.tracking().messenger(task -> housekeeping.after(0, task));
+        databases.tracking().notifier(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(runtime, databases.memory());
         if (config.form().hasPeers()) {
             heap.tick(); // the first report and the first syncs need the limit
@@ -341,7 +341,7 @@ final class NodeAssembly {
 
     /** See {@link NodeLifecycle#ownJvm}. */
     void ownJvm() {
-        MemoryUse memory = node().databases().memory();
+        NodeMemory memory = node().databases().memory();
         GcPacing.ofJvm(memory).ifPresent(pacing -> housekeeping.every(PeriodicTasks.TICK_MS, pacing::tick));
         HeapTrimmer.ofJvm(runtime, memory)
                 .ifPresent(
@@ -371,9 +371,9 @@ final class NodeAssembly {
         CommitMode commitMode = hooks.commits().apply(commitMode(databases));
         databases.maxRequestBytes(commitMode.maxRequestBytes());
         if (commitMode.maxRequestBytes() != Long.MAX_VALUE) {
-            databases.memory().carrier(EffectCarrier.RAFT_LOG);
+            databases.memory().limits().carrier(EffectCarrier.RAFT_LOG);
         } else if (databases.isSharded()) {
-            databases.memory().carrier(EffectCarrier.STREAM);
+            databases.memory().limits().carrier(EffectCarrier.STREAM);
         }
         List<CommandSpec> commands = commands(parts);
         CommandTable table = new CommandTable(commands, config.renames().of(commands));

@@ -1,6 +1,6 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.slab.Slabs;
 
 /**
@@ -12,13 +12,15 @@ import dev.rondo.server.slab.Slabs;
  */
 public record AllocatorStats(long allocated, long active, long resident) {
     /** Thread-safe. The cost does not depend on the data. */
-    public static AllocatorStats of(MemoryStats stats, MemoryUse memory) {
-        Slabs slabs = memory.slabs();
+    public static AllocatorStats of(MemoryStats stats, NodeMemory memory) {
+        Slabs slabs = memory.allocator().slabs();
         long slabBytes = slabs.activeBytes();
         long active = stats.used() + Math.max(0, slabBytes - slabs.liveBytes());
         long emptyBytes = Math.max(0, slabs.residentBytes() - slabBytes);
         return new AllocatorStats(
-                stats.used(), active, active + emptyBytes + memory.chunks().idleBytes());
+                stats.used(),
+                active,
+                active + emptyBytes + memory.allocator().chunks().idleBytes());
     }
 
     public long gapBytes() {

@@ -300,7 +300,7 @@ final class CrossSlotRunner {
             node.scripts().threads().submit(script);
             return;
         }
-        reply.budget(node.databases().memory());
+        reply.budget(node.databases().memory().reservations());
         try {
             if (refusal == null) {
                 runHere(request, copies, reply, isTouched);

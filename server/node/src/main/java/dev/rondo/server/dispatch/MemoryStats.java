@@ -2,7 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.net.SharedBytes;
 import dev.rondo.server.scripting.FunctionLibraries;
 
@@ -23,7 +23,7 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
     /** Collects the present stats. Thread-safe. */
     public static MemoryStats of(Node node) {
         return new MemoryStats(
-                node.databases().memory().dataBytes(),
+                node.databases().memory().usage().dataBytes(),
                 Footprint.ofEntries(node.databases().existing().stream()
                         .mapToLong(Keyspace::keysAndCopies)
                         .sum()),
@@ -54,9 +54,10 @@ public record MemoryStats(long data, long tables, long clients, long scripts) {
         SharedBytes large = node.network().shared;
         long restBytes = Math.max(0, measuredClientBytes(node) - large.distinctBytes())
                 + node.scripts().memoryBytes();
-        MemoryUse memory = node.databases().memory();
-        memory.clients(() -> restBytes + large.distinctBytes());
-        memory.other(EMPTY_NODE_BYTES + storedScriptBytes(node));
+        NodeMemory memory = node.databases().memory();
+        memory.usage().clientBytes(() -> restBytes + large.distinctBytes());
+        long ghostBytes = memory.eviction().ghosts().sizeBytes();
+        memory.usage().otherBytes(EMPTY_NODE_BYTES + storedScriptBytes(node) + ghostBytes);
     }
 
     public long used() {

@@ -119,7 +119,7 @@ final class ScriptCalls implements ScriptHost {
 
     @Override
     public long freeBytes() {
-        return node.databases().memory().clientLimitBytes();
+        return node.databases().memory().policy().maxScriptBytes();
     }
 
     @Override
@@ -138,7 +138,7 @@ final class ScriptCalls implements ScriptHost {
     @Override
     public @Nullable String call(byte[][] words, ReplyWriter reply) {
         byte[][] command = node.commands().renamed().fromClient(words);
-        reply.budget(node.databases().memory());
+        reply.budget(node.databases().memory().reservations());
         CommandSpec spec = node.commands().named(command);
         String refusal = refusal(spec, command);
         if (spec != null && refusal == null) {
@@ -198,7 +198,7 @@ final class ScriptCalls implements ScriptHost {
         if (!node.commitMode().mayFlush(spec.wholeSlotsWritten(node.databases().get(0), command))) {
             return "-" + Errors.NOT_ENOUGH_REPLICAS;
         }
-        if (spec.is(Flag.DENYOOM) && (!mayGrow || node.databases().memory().lacksHeap())) {
+        if (spec.is(Flag.DENYOOM) && (!mayGrow || !node.databases().memory().policy().mayScriptsGrow())) {
             return "-" + Errors.OUT_OF_MEMORY;
         }
         mayGrow |= spec.is(Flag.WRITE); // a script that has begun to write may finish

@@ -139,7 +139,7 @@ final class ScriptRunner {
     }
 
     private void prepareReply(Client client) {
-        reply.budget(databases.memory());
+        reply.budget(databases.memory().reservations());
         reply.reset();
         reply.resp3(client.options().isResp3());
         reply.clearError();

@@ -3,7 +3,7 @@ package dev.rondo.server.psync;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.keyspace.Footprint;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbReader;
 import java.io.FilterInputStream;
@@ -42,9 +42,9 @@ final class SnapshotPrescan implements RdbFileReader.Visitor {
     private long start;
     private long expandedBytes;
 
-    SnapshotPrescan(MemoryUse memory) {
-        this.roomBytes = memory.clientLimitBytes();
-        this.isBesideKeys = memory.dataBytes() > StagedRestore.MAX_WHOLE_BYTES;
+    SnapshotPrescan(NodeMemory memory) {
+        this.roomBytes = memory.policy().maxImportedValueBytes();
+        this.isBesideKeys = memory.usage().dataBytes() > StagedRestore.MAX_WHOLE_BYTES;
     }
 
     /** Whether the keys of this server take a part of the room that is worth mentioning. */

@@ -11,7 +11,7 @@ import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.proto.ReplicationProtos.Acknowledgement;
 import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
@@ -511,9 +511,9 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return stream == null ? 0 : stream.backlog();
     }
 
-    /** Keeps the streams within half of the free heap. Their own limit can be more than a full node has left. */
-    public void limitStreams(MemoryUse memory) {
-        streams.fitInto(memory.clientLimitBytes() / 2);
+    /** Keeps the streams within the free heap. Their own limit can be more than a full node has left. */
+    public void limitStreams(NodeMemory memory) {
+        streams.fitInto(memory.policy().maxBacklogBytes());
     }
 
     /** Number of streams that broke because a peer did not keep up or was unreachable. */

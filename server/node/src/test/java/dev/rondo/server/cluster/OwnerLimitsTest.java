@@ -1,7 +1,7 @@
 package dev.rondo.server.cluster;
 
-import static dev.rondo.server.keyspace.EvictionPolicy.ALLKEYS_LRU;
-import static dev.rondo.server.keyspace.EvictionPolicy.NOEVICTION;
+import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
+import static dev.rondo.server.memory.EvictionPolicy.NOEVICTION;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -15,11 +15,11 @@ import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.Locked;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.proto.AllowanceProtos.Report;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
@@ -42,7 +42,7 @@ class OwnerLimitsTest {
 
     private final class Node {
         final Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
-        final MemoryUse memory = databases.memory();
+        final NodeMemory memory = databases.memory();
         final Member member;
         final WriteAllowances allowances;
         final Evictor evictor;
@@ -57,7 +57,7 @@ class OwnerLimitsTest {
                     new SplittableRandom(1),
                     new KeyspaceEvents(new Broker(Relay.NONE)));
             evictor = new Evictor(NodeRuntime.system(), call, () -> 1, () -> true);
-            memory.heapBytes(1L << 30);
+            memory.limits().heapBytes(1L << 30);
         }
 
         void send(NodeId to, Report report) {
@@ -182,10 +182,10 @@ class OwnerLimitsTest {
         primary.limit(0, NOEVICTION);
         small.limit(160, NOEVICTION);
         exchange();
-        assertTrue(primary.memory.isExhausted(primary.slot(0)));
-        assertFalse(primary.memory.isExhausted(primary.slot(3)));
+        assertTrue(primary.memory.policy().isExhausted(0));
+        assertFalse(primary.memory.policy().isExhausted(3));
         small.hold(0, Slot.Role.REPLICA, 0);
         exchange();
-        assertFalse(primary.memory.isExhausted(primary.slot(0)), "a missing replica stops no write");
+        assertFalse(primary.memory.policy().isExhausted(0), "a missing replica stops no write");
     }
 }

@@ -79,7 +79,7 @@ final class CountMinCommands {
             require(integer(call, at, "CMS: Cannot parse number") >= 0, "CMS: Number cannot be negative");
         }
         CountMinSketch sketch = Entries.valueOf(entry, CountMinSketch.class);
-        Work.admit(call, 2, sketch.grid()::steps);
+        StepBudget.admit(call, 2, sketch.grid()::steps);
         call.reply().array(call.count() / 2 - 1);
         for (int at = 2; at < call.count(); at += 2) {
             long estimate = sketch.add(call.argument(at), call.longArgument(at + 1));
@@ -94,7 +94,7 @@ final class CountMinCommands {
 
     private static void query(Call call) {
         CountMinSketch sketch = read(call, 1);
-        Work.admit(call, 1, sketch.grid()::steps);
+        StepBudget.admit(call, 1, sketch.grid()::steps);
         replyForEachItem(call, item -> call.reply().integer(sketch.estimate(item)));
     }
 

@@ -109,7 +109,7 @@ class FilterCommandsTest {
 
     @Test
     void aValueThatHasNoRoomIsNotCreated() {
-        server.memory().heapBytes(1 << 20);
+        server.memory().limits().heapBytes(1 << 20);
         for (String command : List.of(
                 "BF.RESERVE k 0.01 1000000000",
                 "CF.RESERVE k 1000000000",
@@ -124,7 +124,7 @@ class FilterCommandsTest {
 
     @Test
     void aFilterWithoutRoomToGrowKeepsAndReplicatesTheOtherItems() {
-        server.memory().heapBytes(1 << 20);
+        server.memory().limits().heapBytes(1 << 20);
         assertEquals(
                 "[1, " + OOM + ", 0]",
                 server.run("BF.INSERT b CAPACITY 1 ERROR 1e-300 EXPANSION 32768 ITEMS ant bee ant"));
@@ -188,7 +188,7 @@ class FilterCommandsTest {
     @Test
     void noValueOutgrowsTheLimitOfItsNode() {
         server.checked(false);
-        server.memory().defaultLimitBytes(1 << 20);
+        server.memory().limits().defaultLimitBytes(1 << 20);
         for (String command : List.of(
                 "BF.RESERVE k 0.01 1000000",
                 "CF.RESERVE k 2000000",
@@ -207,7 +207,7 @@ class FilterCommandsTest {
         server.run("TOPK.RESERVE t 100000 1 4096 0.9");
         for (String command :
                 List.of("CMS.INCRBY c", "CMS.QUERY c", "TOPK.ADD t", "TOPK.INCRBY t", "TOPK.QUERY t", "TOPK.COUNT t")) {
-            assertEquals("-" + Work.TOO_MUCH, server.run(command + " 1".repeat(10_000)), command);
+            assertEquals("-" + StepBudget.TOO_MUCH, server.run(command + " 1".repeat(10_000)), command);
             assertEquals(List.of(), server.effects());
         }
     }
@@ -216,14 +216,14 @@ class FilterCommandsTest {
     void aBloomFilterWithManyHashesRefusesAVeryLongLookup() {
         server.checked(false);
         server.run("BF.RESERVE b 1e-300 10");
-        assertEquals("-" + Work.TOO_MUCH, server.run("BF.MEXISTS b" + " 1".repeat(600_000)));
+        assertEquals("-" + StepBudget.TOO_MUCH, server.run("BF.MEXISTS b" + " 1".repeat(600_000)));
     }
 
     @Test
     void aFilterKeepsAndReplicatesTheItemsThatItHadTimeFor() {
         server.run("CF.RESERVE k 1000 BUCKETSIZE 255 MAXITERATIONS 65535");
         assertEquals(
-                "[" + "1, ".repeat(31) + "-" + Work.TOO_MUCH + "]",
+                "[" + "1, ".repeat(31) + "-" + StepBudget.TOO_MUCH + "]",
                 server.run("CF.INSERT k ITEMS" + " ant".repeat(32)));
         assertEquals(List.of("CF.INSERT k ITEMS" + " ant".repeat(31)), server.effects());
     }

@@ -15,7 +15,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
@@ -185,8 +185,8 @@ public final class SnapshotSessions {
             served.set(slot.index(), slot.isPrimary());
             held.set(slot.index(), slot.role() != Slot.Role.ABSENT);
         }
-        MemoryUse memory = databases.memory();
-        long roomBytes = memory.limitBytes() - memory.storedBytes();
+        NodeMemory memory = databases.memory();
+
         return new BackupSourceStatus(
                 cluster == null ? "" : cluster.id(),
                 run,
@@ -196,8 +196,11 @@ public final class SnapshotSessions {
                 held,
                 databases.count(),
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
-                Math.max(0, roomBytes),
-                Math.max(0, node.get().commitMode().diskCapacityBytes() - memory.dataBytes()),
+                memory.policy().roomForDataBytes(),
+                Math.max(
+                        0,
+                        node.get().commitMode().diskCapacityBytes()
+                                - memory.usage().dataBytes()),
                 node.get().commandStats().sum(shard -> shard.evicted));
     }
 }

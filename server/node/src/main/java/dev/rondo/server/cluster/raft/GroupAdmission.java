@@ -6,8 +6,8 @@ import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.MemoryUse;
-import dev.rondo.server.keyspace.SyncBudget;
+import dev.rondo.server.keyspace.NodeMemory;
+import dev.rondo.server.memory.SyncBudget;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +43,7 @@ final class GroupAdmission {
                 .filter(group -> plan.voters(group).contains(self))
                 .mapToLong(group -> statuses.get(group).bytes())
                 .sum();
-        boolean holdsAll = plannedBytes <= keyspace.memory().toleratedBytes();
+        boolean holdsAll = keyspace.memory().policy().mayRefill(plannedBytes);
         long admitted = 0;
         for (int group = 0; group < SlotGroups.GROUPS; group++) {
             GroupStatus status = statuses.get(group);
@@ -61,11 +61,10 @@ final class GroupAdmission {
     }
 
     /**
-     * Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys. Only the
-     * heap counts: a group above its maxmemory needs replicas too.
+     * Like {@link #admit}, for a replicated server. It reserves nothing, because the node has no other keys.
      */
     long admitAllKeys(GroupStatus status) {
-        long roomBytes = MemoryUse.withTolerance(Math.max(1, keyspace.memory().heapBytes()));
+        long roomBytes = keyspace.memory().policy().maxReplicatedDataBytes();
         if (status.has(self) || status.bytes() <= roomBytes) {
             refusal = null;
             return status.isKnown() ? 1 : 0;
@@ -82,13 +81,8 @@ final class GroupAdmission {
     }
 
     private void reserve(int group, long missingBytes, boolean isRefill) {
-        MemoryUse memory = keyspace.memory();
-        // A refusal makes a cache evict only down to its watermark. It evicts the rest once it is a member.
-        // Until then, the heap must hold the group.
-        boolean mayBeginEarly = memory.isCache() && reservations.isEmpty() && missingBytes <= memory.freeBytes();
-        long firstBytes = mayBeginEarly
-                ? Math.min(missingBytes, (memory.limitBytes() - memory.watermarkBytes()) / 2)
-                : missingBytes;
+        NodeMemory memory = keyspace.memory();
+        long firstBytes = reservations.isEmpty() ? memory.policy().bytesToBeginSync(missingBytes) : missingBytes;
         SyncBudget.Reservation reservation = reservations.get(group);
         if (reservation == null) {
             reservation = memory.syncBudget().tryReserve(firstBytes, !isRefill);

@@ -12,7 +12,7 @@ import dev.rondo.server.dispatch.ClientStats;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.keyspace.Database;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.metrics.Watchdog;
@@ -126,13 +126,22 @@ public final class NodeMetrics {
     }
 
     private void memory(Metrics metrics) {
-        MemoryUse use = node.databases().memory();
+        NodeMemory use = node.databases().memory();
         MemoryStats memory = MemoryStats.of(node);
         AllocatorStats allocator = AllocatorStats.of(memory, use);
         metrics.gauge("rondo_memory_used_bytes", "Memory of keys, copies, clients and scripts", memory.used())
-                .gauge("rondo_memory_stored_bytes", "The data that counts for the limit", use.storedBytes())
-                .gauge("rondo_memory_limit_bytes", "maxmemory, or what the heap can hold", use.limitBytes())
-                .gauge("rondo_memory_is_cache", "Whether the node evicts keys to make room", use.isCache())
+                .gauge(
+                        "rondo_memory_stored_bytes",
+                        "The data that counts for the limit",
+                        use.usage().storedBytes())
+                .gauge(
+                        "rondo_memory_limit_bytes",
+                        "maxmemory, or what the heap can hold",
+                        use.policy().limitBytes())
+                .gauge(
+                        "rondo_memory_is_cache",
+                        "Whether the node evicts keys to make room",
+                        use.policy().isCache())
                 .counter(
                         "rondo_syncs_refused",
                         "Syncs and merges refused for lack of memory",
@@ -145,7 +154,7 @@ public final class NodeMetrics {
                 .counter(
                         "rondo_memory_moved_keys",
                         "Keys that compaction has moved",
-                        use.slabs().compactor().hits());
+                        use.allocator().slabs().compactor().hits());
     }
 
     private void keys(Metrics metrics) {

@@ -3,9 +3,8 @@ package dev.rondo.server.replication.merge;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.commit.Journal;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionPolicy;
-import dev.rondo.server.keyspace.MemoryUse;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.memory.EvictionPolicy;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.protocol.ReplacedKeys;
 import dev.rondo.server.replication.state.SlotState;
@@ -108,17 +107,9 @@ public final class MergeReceiver {
         refused.keySet().removeIf(sender -> sender.node.equals(gone));
     }
 
-    /**
-     * Whether the owners of the slot can store another value. A cache is usually a little above its limit. A key that
-     * it must keep gets in even then, as it would from a client, and other keys are evicted for it.
-     */
+    /** Whether the owners of the slot can store another value. */
     private static boolean hasRoom(Slot slot, KeyState state) {
-        MemoryUse memory = slot.memory();
-        boolean displacesOthers = memory.mayEvict() && !isEvictable(slot, state);
-        return !memory.isFull()
-                && (!memory.isOverfull() || displacesOthers)
-                && !memory.hasFullReplica(slot)
-                && memory.mayGrowBy(0);
+        return slot.memory().policy().mayMergeKey(slot.index(), isEvictable(slot, state));
     }
 
     private static boolean isEvictable(Slot slot, KeyState state) {

@@ -1,8 +1,8 @@
 package dev.rondo.server.replication.replica;
 
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.SyncBudget;
+import dev.rondo.server.memory.SyncBudget;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class RefusedSyncs {
 
     private record Refusal(long missingBytes, boolean isNew, long atNs) {}
 
-    private final MemoryUse memory;
+    private final NodeMemory memory;
     private final SyncBudget budget;
     private final IntPredicate isRefill;
     private final LongSupplier nanoTime;
@@ -37,7 +37,7 @@ public final class RefusedSyncs {
     private long warnedAtNs;
 
     /** @param isRefill whether a slot belonged on this node before its start */
-    public RefusedSyncs(MemoryUse memory, IntPredicate isRefill, LongSupplier nanoTime) {
+    public RefusedSyncs(NodeMemory memory, IntPredicate isRefill, LongSupplier nanoTime) {
         this.isRefill = isRefill;
         this.memory = memory;
         this.budget = memory.syncBudget();
@@ -53,9 +53,11 @@ public final class RefusedSyncs {
             log.warn(
                     "This node has no room for a replica of slot {}, and perhaps of others: {} of {} MB are in use. {}",
                     slot.index(),
-                    memory.storedBytes() >> 20,
-                    memory.limitBytes() >> 20,
-                    memory.isCache() ? "Keys are evicted for them" : "Add a node, or raise this node's memory limit");
+                    memory.usage().storedBytes() >> 20,
+                    memory.policy().limitBytes() >> 20,
+                    memory.policy().isCache()
+                            ? "Keys are evicted for them"
+                            : "Add a node, or raise this node's memory limit");
         }
         return room;
     }
@@ -100,7 +102,7 @@ public final class RefusedSyncs {
 
     /** The slots that the planner should give to other nodes, as a new set. */
     public synchronized BitSet hopeless() {
-        long latestNs = nanoTime.getAsLong() - (memory.isCache() ? EVICTION_NS : 0);
+        long latestNs = nanoTime.getAsLong() - (memory.policy().isCache() ? EVICTION_NS : 0);
         BitSet slots = new BitSet();
         bySlot.forEach((slot, refusal) -> slots.set(slot, refusal.atNs - latestNs <= 0));
         return slots;

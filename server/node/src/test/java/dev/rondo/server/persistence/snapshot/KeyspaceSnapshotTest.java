@@ -9,11 +9,11 @@ import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.MemoryUse;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.keyspace.StringEditing;
+import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -123,12 +123,12 @@ class KeyspaceSnapshotTest {
 
         FullCache(int valueBytes) {
             this.valueBytes = valueBytes;
-            MemoryUse memory = databases.memory();
-            while (memory.storedBytes() < BYTES) {
+            NodeMemory memory = databases.memory();
+            while (memory.usage().storedBytes() < BYTES) {
                 add(keys++);
             }
-            memory.heapBytes(memory.storedBytes());
-            memory.headroomBytes(HEADROOM_BYTES);
+            memory.limits().heapBytes(memory.usage().storedBytes());
+            memory.limits().headroomBytes(HEADROOM_BYTES);
         }
 
         void replaceOldest() {

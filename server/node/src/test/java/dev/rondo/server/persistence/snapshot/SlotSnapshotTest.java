@@ -11,8 +11,8 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.SnapshotBudget;
 import dev.rondo.server.keyspace.StringEditing;
+import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -204,9 +204,9 @@ class SlotSnapshotTest {
         add(0, 10, 1);
         SlotSnapshot snapshot = new SlotSnapshot(slot, 0, Dialect.RONDO, copies::add, account);
         slot.clear();
-        assertEquals(0, slot.memory().lazyFree().pendingKeys());
+        assertEquals(0, slot.memory().allocator().lazyFree().pendingKeys());
         snapshot.drop();
-        assertEquals(10, slot.memory().lazyFree().pendingKeys());
+        assertEquals(10, slot.memory().allocator().lazyFree().pendingKeys());
     }
 
     @Test

@@ -15,8 +15,8 @@ import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
@@ -143,9 +143,9 @@ final class DumpCommands {
         EvictionRules rules = call.databases().memory().rules();
         boolean countsUses = rules.policy().countsUses();
         if (countsUses && options.frequency >= 0) {
-            entry.useMark(rules.markOfFrequency((int) options.frequency, call.nowMs()));
+            call.databases().memory().eviction().setFrequency(entry, (int) options.frequency, call.nowMs());
         } else if (!countsUses && options.idleSeconds > 0) {
-            entry.useMark(LruLfuClock.ofTime(call.nowMs()) - (int) Math.min(options.idleSeconds, Integer.MAX_VALUE));
+            entry.lruField(LruLfuClock.ofTime(call.nowMs()) - (int) Math.min(options.idleSeconds, Integer.MAX_VALUE));
         }
     }
 

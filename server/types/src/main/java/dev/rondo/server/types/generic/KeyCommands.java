@@ -162,14 +162,14 @@ final class KeyCommands {
             return;
         }
         if (!same) {
-            call.databases().memory().modified(source, call.nowMs());
+            call.databases().memory().eviction().modified(source, call.nowMs());
             Slot target = call.keys().slotOf(to);
             DataType<?> former = call.keys().typeOf(target, to);
             Object value = valueToMove(source);
             call.keys().remove(target, to);
             call.keys().remove(call.keys().slotOf(from), from);
             Entry renamed = call.keys().put(target, to, value, source.expireAtMs());
-            renamed.useMark(source.useMark());
+            renamed.lruField(source.lruField());
             call.events().publish(EventClass.GENERIC, "rename_from", from);
             call.events().publish(EventClass.GENERIC, "rename_to", to);
             call.events().overwritten(target, renamed, former);
@@ -236,12 +236,12 @@ final class KeyCommands {
             call.reply().integer(0);
             return;
         }
-        call.databases().memory().modified(source, call.nowMs());
+        call.databases().memory().eviction().modified(source, call.nowMs());
         Slot target = slotIn(call, database, key);
         Object value = valueToMove(source);
         call.keys().remove(call.keys().slotOf(key), key);
         Entry moved = call.inDatabase(database, () -> call.keys().put(target, key, value, source.expireAtMs()));
-        moved.useMark(source.useMark());
+        moved.lruField(source.lruField());
         call.events().publish(EventClass.GENERIC, "move_from", key);
         call.events().publish(EventClass.GENERIC, "move_to", target, moved);
         call.effects().propagate(call.keys().slotOf(key), call.arguments());

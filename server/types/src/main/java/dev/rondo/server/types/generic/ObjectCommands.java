@@ -11,8 +11,8 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.keyspace.Entry;
-import dev.rondo.server.keyspace.EvictionRules;
 import dev.rondo.server.keyspace.LruLfuClock;
+import dev.rondo.server.memory.EvictionRules;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 
@@ -96,7 +96,7 @@ final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is not selected, access frequency not tracked." + AFTER_A_SWITCH);
         }
-        call.reply().integer(rules.frequency(entry.useMark(), call.nowMs()));
+        call.reply().integer(call.databases().memory().eviction().frequency(entry, call.nowMs()));
     }
 
     private static void idleTime(Call call) {
@@ -109,7 +109,7 @@ final class ObjectCommands {
             throw new CommandException(
                     "ERR An LFU maxmemory policy is selected, idle time not tracked." + AFTER_A_SWITCH);
         }
-        call.reply().integer(LruLfuClock.idleSeconds(entry.useMark(), call.nowMs()));
+        call.reply().integer(LruLfuClock.idleSeconds(entry.lruField(), call.nowMs()));
     }
 
     /** Keys share no values. */

@@ -183,7 +183,9 @@ final class BitmapCommands {
         } else {
             call.memory().requireRoom(StringValue.storedBytes(length));
             Object result = StringValue.padded(
-                    StringValue.EMPTY, length, call.databases().memory().chunks());
+                    StringValue.EMPTY,
+                    length,
+                    call.databases().memory().allocator().chunks());
             Bitmap.combine(operation, operands, StringValue.view(result));
             call.keys().set(target, result);
             call.events().publish(EventClass.STRING, "set", target);

@@ -1,4 +1,4 @@
-package dev.rondo.server.keyspace;
+package dev.rondo.server.memory;
 
 /**
  * The memory limit of a node and the rules of eviction, as set in redis.conf.
@@ -14,17 +14,7 @@ public record EvictionRules(
     /** Redis's defaults: no limit, no eviction. */
     public static final EvictionRules NONE = new EvictionRules(0, EvictionPolicy.NOEVICTION, 5, 10, 10, 1);
 
-    /** The counter in a use mark, for OBJECT FREQ. The policy must count uses. */
-    public int frequency(int useMark, long nowMs) {
-        return isS3Fifo() ? S3FifoMark.uses(useMark) : LruLfuClock.frequency(useMark, nowMs, lfuDecayMinutes);
-    }
-
-    /** The use mark of a new key with this {@link #frequency}, for RESTORE. */
-    public int markOfFrequency(int frequency, long nowMs) {
-        return isS3Fifo() ? S3FifoMark.inSmall(frequency, nowMs) : LruLfuClock.ofFrequency(frequency, nowMs);
-    }
-
-    boolean isS3Fifo() {
+    public boolean isS3Fifo() {
         return policy == EvictionPolicy.ALLKEYS_S3FIFO;
     }
 }

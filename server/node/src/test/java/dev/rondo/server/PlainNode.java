@@ -3,7 +3,7 @@ package dev.rondo.server;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.FreePorts;
-import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
+import dev.rondo.server.cluster.raft.data.ShadowKeyspace;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.StartException;

@@ -3,7 +3,7 @@ package dev.rondo.compat.differential;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
+import dev.rondo.server.cluster.raft.data.ShadowKeyspace;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;

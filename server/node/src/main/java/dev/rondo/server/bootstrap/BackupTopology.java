@@ -8,7 +8,7 @@ import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.raft.replicated.ReplicatedData;
+import dev.rondo.server.cluster.raft.data.ReplicatedData;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.net.ChannelOpener;

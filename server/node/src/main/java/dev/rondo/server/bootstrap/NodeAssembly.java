@@ -34,7 +34,7 @@ import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.cluster.raft.PlacementSettings;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.cluster.raft.ShardedData;
-import dev.rondo.server.cluster.raft.replicated.ReplicatedData;
+import dev.rondo.server.cluster.raft.data.ReplicatedData;
 import dev.rondo.server.cluster.safety.LocalNode;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.status.ClusterInfo;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
-import dev.rondo.server.cluster.raft.replicated.ShadowKeyspace;
+import dev.rondo.server.cluster.raft.data.ShadowKeyspace;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.Value;

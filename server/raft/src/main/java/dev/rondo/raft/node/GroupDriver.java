@@ -228,7 +228,7 @@ final class GroupDriver {
             stopServing();
         }
         if (serving == null && !applier.isApplying()) {
-            tellNews();
+            reportLeaderChange();
         }
         boolean isBehind = applier.advance(!checkpoints.isStoring());
         checkpoints.review();
@@ -330,9 +330,9 @@ final class GroupDriver {
     }
 
     /** Tells the machine who leads, if that has changed. */
-    private void tellNews() {
+    private void reportLeaderChange() {
         if (!Objects.equals(group.leader(), toldLeader) || (toldLeader != null && group.term() != toldTerm)) {
-            tellLeader();
+            reportLeader();
         }
     }
 
@@ -383,7 +383,7 @@ final class GroupDriver {
         }
     }
 
-    private void tellLeader() {
+    private void reportLeader() {
         toldTerm = group.term();
         toldLeader = group.leader();
         machine.follows(number, toldTerm, toldLeader);
@@ -395,7 +395,7 @@ final class GroupDriver {
         if (term == null) {
             return;
         }
-        tellLeader();
+        reportLeader();
         term.end();
         boolean isInLog = log(term) && !term.hasDiverged();
         if (!isInLog && invariants.contains(NodeInvariant.REMOVE_UNLOGGED_RECORDS)) {

@@ -5,7 +5,7 @@ import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
-import dev.rondo.server.cluster.raft.replicated.ReplicatedState;
+import dev.rondo.server.cluster.raft.data.GroupState;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Routing;
@@ -77,7 +77,7 @@ final class RecoveredDatabases implements RecoveredKeys {
             }
             Quarantine quarantine = salvage.quarantineOf(databases);
             salvage.suspect(
-                    databases, ReplicatedState.recover(databases, commands, quarantine, checkpoint, copy.records()));
+                    databases, GroupState.recover(databases, commands, quarantine, checkpoint, copy.records()));
             salvage.release(databases);
             return true;
         } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {

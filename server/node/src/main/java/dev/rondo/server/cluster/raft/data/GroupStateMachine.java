@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.MemberId;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Keeps all databases equal to the log of the one Raft group. The raft thread takes no lock of a slot here. All work on
  * keys runs in the background, and changes them only while no script runs.
  */
-final class KeyspaceStateMachine implements StateMachine {
+final class GroupStateMachine implements StateMachine {
     static final int GROUP = 0;
 
     /** A node is behind when one batch of records has taken this many ticks, which is about a second. */
@@ -44,11 +44,11 @@ final class KeyspaceStateMachine implements StateMachine {
     /** A successor must have said within this time that it is ready. */
     private static final long MAX_HEARTBEAT_AGE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private static final Logger logger = LoggerFactory.getLogger(KeyspaceStateMachine.class);
+    private static final Logger logger = LoggerFactory.getLogger(GroupStateMachine.class);
 
     private final GroupParts parts;
-    private final ReplicatedState state;
-    private final KeyspaceLog log;
+    private final GroupState state;
+    private final GroupLog log;
     private final Scripts scripts;
     private final Watchdog watchdog;
     private final Runnable progress;
@@ -70,8 +70,8 @@ final class KeyspaceStateMachine implements StateMachine {
     private boolean awaitsReload;
 
     /** @param progress wakes the replies that wait */
-    KeyspaceStateMachine(
-            GroupParts parts, ReplicatedState state, Scripts scripts, Watchdog watchdog, Runnable progress) {
+    GroupStateMachine(
+            GroupParts parts, GroupState state, Scripts scripts, Watchdog watchdog, Runnable progress) {
         this.parts = parts;
         this.state = state;
         this.log = state.log();
@@ -92,7 +92,7 @@ final class KeyspaceStateMachine implements StateMachine {
                 droppedRecords.add(dropped);
                 logger.warn("This node rolls back its last {} writes, because no majority has confirmed them", dropped);
             }
-            if (log.contents() != KeyspaceLog.Contents.VALID || checkpoint.index() > coveredIndex) {
+            if (log.contents() != GroupLog.Contents.VALID || checkpoint.index() > coveredIndex) {
                 load(checkpoint);
             }
         });
@@ -217,7 +217,7 @@ final class KeyspaceStateMachine implements StateMachine {
         log.trimTail();
         RepairReceiver repair = state.repair();
         repair.tick();
-        if (log.contents() == KeyspaceLog.Contents.INVALID) {
+        if (log.contents() == GroupLog.Contents.INVALID) {
             if (!awaitsReload && lastRestore.isDone()) {
                 awaitsReload = true;
                 node.reload(GROUP);
@@ -270,12 +270,12 @@ final class KeyspaceStateMachine implements StateMachine {
 
     /** See {@code CheckpointWriter.Content}. */
     boolean write(Checkpoint checkpoint, Path file) throws IOException {
-        AtomicReference<ReplicatedState.@Nullable Cut> taken = new AtomicReference<>();
+        AtomicReference<GroupState.@Nullable Cut> taken = new AtomicReference<>();
         betweenScripts(() -> {
             taken.set(state.cut());
             coveredIndex = Math.max(coveredIndex, checkpoint.snapshot().index());
         });
-        ReplicatedState.Cut cut = taken.get();
+        GroupState.Cut cut = taken.get();
         if (cut != null) {
             cut.write(file);
         }

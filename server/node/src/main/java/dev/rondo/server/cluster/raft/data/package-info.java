@@ -1,8 +1,8 @@
 /**
  * The data of a replicated server: one Raft log for all slots of all databases. {@code ReplicatedData} connects the
- * parts. {@code KeyspaceLog} is the best place to start.
+ * parts. {@code GroupLog} is the best place to start.
  */
 @NullMarked
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import org.jspecify.annotations.NullMarked;

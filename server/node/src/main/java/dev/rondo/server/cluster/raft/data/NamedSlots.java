@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNull;
 
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The monitor is taken after the locks of slots.
  */
-final class KeyspaceLog implements ScriptCache.Listener {
+final class GroupLog implements ScriptCache.Listener {
     /** The largest write or transaction. The log and the network handle each record as a whole. */
     static final long MAX_REQUEST_BYTES = 64L << 20;
     /** A script gets no record if more than this would then wait for its commit. */
@@ -45,7 +45,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
     /** Stands for {@link Databases#source} among the dirty keys. Each repair fetches the source too. */
     static final Key SOURCE = new Key(new byte[0]);
 
-    private static final Logger log = LoggerFactory.getLogger(KeyspaceLog.class);
+    private static final Logger log = LoggerFactory.getLogger(GroupLog.class);
 
     /** What the databases contain. */
     enum Contents {
@@ -79,7 +79,7 @@ final class KeyspaceLog implements ScriptCache.Listener {
     private volatile boolean isOverLimit;
     private Consumer<Effects> observer = effects -> {};
 
-    KeyspaceLog(Databases databases, Supplier<CommandTable> commands) {
+    GroupLog(Databases databases, Supplier<CommandTable> commands) {
         this.databases = databases;
         this.commands = commands;
         publishRole();

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * after its term can fill another slot meanwhile. Locking it out of order could deadlock, and a repair replaces
  * its keys anyway.
  */
-final class UnitApplier {
+final class WriteApplier {
     /**
      * The keys that a unit has quarantined.
      *
@@ -42,18 +42,18 @@ final class UnitApplier {
 
     private final Databases databases;
     private final Supplier<CommandTable> commands;
-    private final KeyspaceLog log;
+    private final GroupLog log;
     private final EffectRunner runner;
     private final Quarantine quarantine;
     private final List<byte[]> isolated = new ArrayList<>(); // by the present unit
     private final SlotLocks locks = new SlotLocks();
     private final BitSet swappedDatabases = new BitSet(); // by the present unit
 
-    UnitApplier(
+    WriteApplier(
             Databases databases,
             Supplier<CommandTable> commands,
             CommandStats stats,
-            KeyspaceLog log,
+            GroupLog log,
             Quarantine quarantine) {
         this.quarantine = quarantine;
         this.databases = databases;
@@ -74,7 +74,7 @@ final class UnitApplier {
                 effects.add(effect);
             } catch (CommandException | IndexOutOfBoundsException e) { // its keys are unknown; the scrub finds them
                 failure = specOf(effect.command()).fullName() + " has malformed arguments";
-                isolated.add(KeyspaceLog.SOURCE.bytes());
+                isolated.add(GroupLog.SOURCE.bytes());
             }
         }
         if (!swappedDatabases.isEmpty()) {
@@ -114,7 +114,7 @@ final class UnitApplier {
         String failure = spec.fullName() + " fails with " + error;
         isolate(effect, failure, true);
         if (!spec.hasKeys()) {
-            isolated.add(KeyspaceLog.SOURCE.bytes());
+            isolated.add(GroupLog.SOURCE.bytes());
         }
         return failure;
     }
@@ -172,7 +172,7 @@ final class UnitApplier {
 
     private boolean dependsOnDirtyKeys(byte[][] command) {
         return Stream.of(commands.get().keysOf(command)).map(Key::new).anyMatch(log.dirtyKeys()::contains)
-                || log.contents() == KeyspaceLog.Contents.INVALID;
+                || log.contents() == GroupLog.Contents.INVALID;
     }
 
     private @Nullable String run(CommandSpec spec, LogRecord.Effect effect, long nowMs) {

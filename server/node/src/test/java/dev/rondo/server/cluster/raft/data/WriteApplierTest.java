@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -21,13 +21,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class UnitApplierTest {
+class WriteApplierTest {
     private static final CommandTable TABLE = new CommandTable(Commands.ofData(() -> 64 << 20));
 
     private final Databases databases = new Databases(NodeRuntime.system(), 3, Slot.Role.PRIMARY, BuiltIns.TYPES);
-    private final KeyspaceLog log = new KeyspaceLog(databases, () -> TABLE);
-    private final UnitApplier applier =
-            new UnitApplier(databases, () -> TABLE, new CommandStats(TABLE.size()), log, new Quarantine(databases));
+    private final GroupLog log = new GroupLog(databases, () -> TABLE);
+    private final WriteApplier applier =
+            new WriteApplier(databases, () -> TABLE, new CommandStats(TABLE.size()), log, new Quarantine(databases));
 
     @ParameterizedTest
     @CsvSource({

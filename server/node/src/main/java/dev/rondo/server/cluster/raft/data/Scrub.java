@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.datatype.Value;
@@ -42,7 +42,7 @@ final class Scrub {
     private static final Logger logger = LoggerFactory.getLogger(Scrub.class);
 
     private final Databases databases;
-    private final KeyspaceLog log;
+    private final GroupLog log;
     private final SuspectKeys suspects;
 
     // As the primary.
@@ -61,7 +61,7 @@ final class Scrub {
 
     private final Map<Slot, Search> searches = new HashMap<>();
 
-    Scrub(Databases databases, KeyspaceLog log, SuspectKeys suspects) {
+    Scrub(Databases databases, GroupLog log, SuspectKeys suspects) {
         this.databases = databases;
         this.log = log;
         this.suspects = suspects;

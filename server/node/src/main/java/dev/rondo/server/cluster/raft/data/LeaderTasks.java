@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.LeaderTerm;
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Runs what a primary appends to the log besides writes: its quarantined keys, the answers to repairs, and the digests
  * of the scrub. Each tick starts at most one bounded step in the background. Thread-safe.
  */
-final class PrimaryChores {
+final class LeaderTasks {
     /** One step of the scrub in each second. */
     private static final int SCRUB_TICKS = 10;
 
@@ -26,10 +26,10 @@ final class PrimaryChores {
     /** A replica takes up to so many ticks to apply an answer and to report that it is healthy. */
     private static final int REPORT_TICKS = 20;
 
-    private static final Logger logger = LoggerFactory.getLogger(PrimaryChores.class);
+    private static final Logger logger = LoggerFactory.getLogger(LeaderTasks.class);
 
     private final GroupParts parts;
-    private final ReplicatedState state;
+    private final GroupState state;
     private final Scripts scripts;
     private final RepairSender repairs;
     private final AtomicBoolean isRunning = new AtomicBoolean();
@@ -39,7 +39,7 @@ final class PrimaryChores {
     private long bytesBeforeFull;
 
     /** @param progress lets the writes go on that have waited for a repair */
-    PrimaryChores(GroupParts parts, ReplicatedState state, Scripts scripts, Runnable progress) {
+    LeaderTasks(GroupParts parts, GroupState state, Scripts scripts, Runnable progress) {
         this.progress = progress;
         this.parts = parts;
         this.state = state;
@@ -60,7 +60,7 @@ final class PrimaryChores {
     void tick() {
         ticksSinceRepair = repairs.hasWork() ? 0 : Math.min(ticksSinceRepair + 1, REPORT_TICKS);
         LeaderTerm term = state.log().term();
-        boolean isFull = parts.served().refuses(KeyspaceStateMachine.GROUP);
+        boolean isFull = parts.served().refuses(GroupStateMachine.GROUP);
         state.log().markFull(isFull);
         bytesBeforeFull = isFull ? bytesBeforeFull : repairs.sentBytes();
         if (term != null && (term.isBacklogFull() || repairs.sentBytes() - bytesBeforeFull > MAX_BYTES_WHILE_FULL)) {

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.node.LeaderTerm;
@@ -59,7 +59,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
     private record Pending(List<Awaited> all) implements CommitLedger.PendingCommits {}
 
-    private final KeyspaceLog log;
+    private final GroupLog log;
     private final CommitRules rules;
     private final boolean confirmsReads;
     private final boolean confirmsWrites;
@@ -70,7 +70,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     private volatile boolean holdsBack; // changed under the monitor
 
     ReplicatedCommits(
-            KeyspaceLog log,
+            GroupLog log,
             CommitRules rules,
             Acknowledgement acknowledgement,
             ServedGroups served,
@@ -88,8 +88,8 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
         return (effects, nowMs) -> append(effects, nowMs);
     }
 
-    private KeyspaceLog.@Nullable Proposal append(Effects effects, long nowMs) {
-        KeyspaceLog.Proposal proposal = log.append(effects, nowMs);
+    private GroupLog.@Nullable Proposal append(Effects effects, long nowMs) {
+        GroupLog.Proposal proposal = log.append(effects, nowMs);
         limitBacklog();
         return proposal;
     }
@@ -120,7 +120,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
     private boolean isBacklogFull() {
         LeaderTerm term = log.term();
         return term != null
-                && (term.isBacklogFull() || log.isOverLimit() && !served.refuses(KeyspaceStateMachine.GROUP))
+                && (term.isBacklogFull() || log.isOverLimit() && !served.refuses(GroupStateMachine.GROUP))
                 && !served.lacksDisk(); // held writes could not get their error
     }
 
@@ -141,7 +141,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
     @Override
     public @Nullable String writeRefusal(Slot slot) {
-        return served.refusal(KeyspaceStateMachine.GROUP);
+        return served.refusal(GroupStateMachine.GROUP);
     }
 
     @Override
@@ -157,7 +157,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
     @Override
     public long maxRequestBytes() {
-        return KeyspaceLog.MAX_REQUEST_BYTES;
+        return GroupLog.MAX_REQUEST_BYTES;
     }
 
     @Override
@@ -209,7 +209,7 @@ final class ReplicatedCommits implements CommitMode, WriteProgress.Source {
 
         @Override
         public void commit(Effects effects, long nowMs) {
-            KeyspaceLog.Proposal proposal = append(effects, nowMs);
+            GroupLog.Proposal proposal = append(effects, nowMs);
             if (proposal == null) {
                 all.add(new Awaited(null, 0, Access.WRITE));
             } else if (proposal.term().acknowledged() < proposal.number() || confirmsReads) {

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.UnexplainedRepairs;
 import dev.rondo.server.cluster.raft.RaftCommits;
-import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Node;
-import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Reply;
+import dev.rondo.server.cluster.raft.data.MemoryGroup.Node;
+import dev.rondo.server.cluster.raft.data.MemoryGroup.Reply;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.resp.Ascii;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static dev.rondo.server.command.CommandSpec.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNull;
 
@@ -89,16 +89,16 @@ public final class ShadowKeyspace {
         private final Databases shadow;
         private final Supplier<CommandTable> commands;
         private final RecordWriter writer = new RecordWriter();
-        private final UnitApplier applier;
+        private final WriteApplier applier;
         private final AtomicLong sweepCreditBytes = new AtomicLong();
 
         Replica(Databases server, Supplier<CommandTable> commands) {
             this.server = server;
             this.shadow = new Databases(server.runtime(), server.count(), Slot.Role.PRIMARY, server.types());
             this.commands = commands;
-            KeyspaceLog log = new KeyspaceLog(shadow, commands);
+            GroupLog log = new GroupLog(shadow, commands);
             log.loaded(0);
-            this.applier = new UnitApplier(shadow, commands, new CommandStats(0), log, new Quarantine(shadow));
+            this.applier = new WriteApplier(shadow, commands, new CommandStats(0), log, new Quarantine(shadow));
         }
 
         @Override
@@ -109,7 +109,7 @@ public final class ShadowKeyspace {
                     long replayedAtMs = nowMs % 2 == 0 ? nowMs + REPLAY_DELAY_MS : nowMs;
                     LogRecord.Unit unit =
                             (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, replayedAtMs));
-                    UnitApplier.Damage damage = applier.apply(unit);
+                    WriteApplier.Damage damage = applier.apply(unit);
                     if (damage != null) {
                         throw new AssertionError(damage.failure());
                     }

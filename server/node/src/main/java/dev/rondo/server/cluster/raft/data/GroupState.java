@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNull;
 
@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
  * REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time. Only the
  * digests of the scrub may be applied while a script runs.
  */
-public final class ReplicatedState {
+public final class GroupState {
     /** Stands for the keys of a failed effect that has named none. */
-    public static final Key UNKNOWN_KEYS = KeyspaceLog.SOURCE;
+    public static final Key UNKNOWN_KEYS = GroupLog.SOURCE;
 
-    private static final Logger logger = LoggerFactory.getLogger(ReplicatedState.class);
+    private static final Logger logger = LoggerFactory.getLogger(GroupState.class);
     private static final String OFFSET = "rondo-offset";
     private static final String SOURCE = "rondo-source";
     private static final String SCRIPT = "rondo-script-";
@@ -53,13 +53,13 @@ public final class ReplicatedState {
 
     private final Databases databases;
     private final ScriptCache scripts;
-    private final KeyspaceLog log;
-    private final UnitApplier units;
+    private final GroupLog log;
+    private final WriteApplier units;
     private final SuspectKeys suspects;
     private final RepairReceiver repair;
     private final Scrub scrub;
 
-    ReplicatedState(
+    GroupState(
             Databases databases,
             Supplier<CommandTable> commands,
             CommandStats stats,
@@ -67,8 +67,8 @@ public final class ReplicatedState {
             Quarantine quarantine) {
         this.databases = databases;
         this.scripts = scripts;
-        this.log = new KeyspaceLog(databases, commands);
-        this.units = new UnitApplier(databases, commands, stats, log, quarantine);
+        this.log = new GroupLog(databases, commands);
+        this.units = new WriteApplier(databases, commands, stats, log, quarantine);
         this.suspects = new SuspectKeys(databases);
         this.repair = new RepairReceiver(databases, log, suspects, this::applyUnit);
         this.scrub = new Scrub(databases, log, suspects);
@@ -88,7 +88,7 @@ public final class ReplicatedState {
             @Nullable Path checkpoint,
             Iterable<byte[]> records)
             throws IOException {
-        ReplicatedState state = new ReplicatedState(
+        GroupState state = new GroupState(
                 databases, () -> commands, new CommandStats(commands.size()), new ScriptCache(), quarantine);
         state.load(checkpoint, databases.runtime().wallMs());
         records.forEach(state::apply);
@@ -96,7 +96,7 @@ public final class ReplicatedState {
         return state.suspects.names();
     }
 
-    KeyspaceLog log() {
+    GroupLog log() {
         return log;
     }
 
@@ -115,7 +115,7 @@ public final class ReplicatedState {
     /** Applies a committed record, unless the state has it already. */
     void apply(byte[] bytes) {
         long offset = LogRecord.offsetOf(bytes);
-        if (offset <= log.offset() || log.contents() != KeyspaceLog.Contents.VALID) {
+        if (offset <= log.offset() || log.contents() != GroupLog.Contents.VALID) {
             return;
         }
         if (offset != log.offset() + 1) {
@@ -143,7 +143,7 @@ public final class ReplicatedState {
     }
 
     private void applyUnit(LogRecord.Unit unit) {
-        UnitApplier.Damage damage = units.apply(unit);
+        WriteApplier.Damage damage = units.apply(unit);
         if (damage != null) {
             suspects.add(damage);
         }

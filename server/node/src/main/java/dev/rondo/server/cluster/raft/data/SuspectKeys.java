@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.dispatch.Quarantine;
@@ -54,7 +54,7 @@ final class SuspectKeys {
     }
 
     /** Notes what a record has quarantined. No slot may be locked. Only the first fault of a repair is logged. */
-    void add(UnitApplier.Damage damage) {
+    void add(WriteApplier.Damage damage) {
         if (damage.failure() != null) {
             failedRecords.increment();
             if (names.isEmpty()) {
@@ -109,7 +109,7 @@ final class SuspectKeys {
     }
 
     /** A primary has nobody to ask. It appends some of its quarantined keys to the log, so that all nodes agree. */
-    void announce(KeyspaceLog log, long nowMs) {
+    void announce(GroupLog log, long nowMs) {
         LongAdder bytes = new LongAdder();
         List<String> announced = new ArrayList<>();
         Iterator<Key> rest = names.iterator();

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Node;
-import dev.rondo.server.cluster.raft.replicated.MemoryGroup.Reply;
+import dev.rondo.server.cluster.raft.data.MemoryGroup.Node;
+import dev.rondo.server.cluster.raft.data.MemoryGroup.Reply;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;

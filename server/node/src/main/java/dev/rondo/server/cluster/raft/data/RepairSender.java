@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNull;
 
@@ -53,7 +53,7 @@ final class RepairSender {
     private record Answer(long offset, Set<Key> names) {}
 
     private final Databases databases;
-    private final KeyspaceLog log;
+    private final GroupLog log;
     private final Map<NodeId, byte[]> requests = new LinkedHashMap<>(); // the last one of each node; guarded by this
     private final Map<NodeId, Answer> answers = new HashMap<>(); // the last one for each node, in this term
     private final Queue<FrozenValue> unsent = new ConcurrentLinkedQueue<>();
@@ -63,7 +63,7 @@ final class RepairSender {
 
     private final LongAdder sentBytes = new LongAdder();
 
-    RepairSender(Databases databases, KeyspaceLog log) {
+    RepairSender(Databases databases, GroupLog log) {
         this.databases = databases;
         this.log = log;
     }
@@ -154,7 +154,7 @@ final class RepairSender {
             append(serving, nextRecord());
         } while (!unsent.isEmpty() && ++records < MAX_RECORDS_PER_STEP && serving.waitingBytes() <= MAX_WAITING_BYTES);
         if (unsent.isEmpty()) {
-            log.limitWrites(KeyspaceLog.UNLIMITED);
+            log.limitWrites(GroupLog.UNLIMITED);
         } else {
             restSteps++;
         }
@@ -185,7 +185,7 @@ final class RepairSender {
 
     /** Gives up the present answer. */
     void abandon() {
-        log.limitWrites(KeyspaceLog.UNLIMITED);
+        log.limitWrites(GroupLog.UNLIMITED);
         while (!unsent.isEmpty()) {
             unsent.remove().close();
         }

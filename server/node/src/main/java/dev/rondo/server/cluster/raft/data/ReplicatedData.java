@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.Acknowledgement;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 
 /** The keys of a replicated server, as one Raft group. Connects the parts, and decides on checkpoints. Thread-safe. */
 public final class ReplicatedData implements GroupData {
-    private static final int GROUP = KeyspaceStateMachine.GROUP;
+    private static final int GROUP = GroupStateMachine.GROUP;
     /** A checkpoint is due when the log is larger than the keys, and than this. So its cost per write is bounded. */
     private static final int MIN_LOG_BYTES = 64 << 20;
     /** It is also due after so many entries, because the index of the WAL is on the heap. */
@@ -49,11 +49,11 @@ public final class ReplicatedData implements GroupData {
 
     private final GroupParts parts;
     private final NodeOptions options;
-    private final ReplicatedState state;
-    private final PrimaryChores chores;
-    private final KeyspaceLog log;
+    private final GroupState state;
+    private final LeaderTasks chores;
+    private final GroupLog log;
     private final ReplicatedCommits commits;
-    private final KeyspaceStateMachine machine;
+    private final GroupStateMachine machine;
     private final CheckpointWriter checkpoints;
     private final int minLogBytes;
 
@@ -73,7 +73,7 @@ public final class ReplicatedData implements GroupData {
         NodeRuntime runtime = parts.runtime();
         this.parts = parts;
         this.options = options;
-        this.state = new ReplicatedState(
+        this.state = new GroupState(
                 parts.databases(),
                 commands.table,
                 commands.stats,
@@ -82,8 +82,8 @@ public final class ReplicatedData implements GroupData {
         this.log = state.log();
         this.commits =
                 new ReplicatedCommits(log, rules, options.raft().acknowledgement(), parts.served(), commands.pauseGate);
-        this.chores = new PrimaryChores(parts, state, commands.scripts, commits::progressed);
-        this.machine = new KeyspaceStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);
+        this.chores = new LeaderTasks(parts, state, commands.scripts, commits::progressed);
+        this.machine = new GroupStateMachine(parts, state, commands.scripts, commands.watchdog, commits::progressed);
         this.minLogBytes = runtime.limit("checkpoint-log-bytes", MIN_LOG_BYTES, 16 << 10);
         this.checkpoints = new CheckpointWriter(parts.checkpoints(), machine::write, parts.loader(), runtime::nanoTime);
     }
@@ -100,7 +100,7 @@ public final class ReplicatedData implements GroupData {
         return NodeOptions.ofOneGroup(acknowledgement, Runtime.getRuntime().maxMemory());
     }
 
-    ReplicatedState state() {
+    GroupState state() {
         return state;
     }
 

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import dev.rondo.server.datatype.PieceReader;
 import dev.rondo.server.datatype.QuarantinedValue;
@@ -48,7 +48,7 @@ final class RepairReceiver {
     private static final int MAX_REQUEST_BYTES = 256 << 10;
 
     /** A node loads its checkpoint after so many answers without a new minimum of dirty keys. */
-    private static final int MAX_VAIN_ANSWERS = 5;
+    private static final int MAX_ANSWERS_WITHOUT_PROGRESS = 5;
 
     /** An answer is given up after so many ticks without a piece, which is five seconds. */
     private static final int MAX_SILENT_TICKS = 50;
@@ -59,17 +59,17 @@ final class RepairReceiver {
     private static final Logger logger = LoggerFactory.getLogger(RepairReceiver.class);
 
     private final Databases databases;
-    private final KeyspaceLog log;
+    private final GroupLog log;
     private final SuspectKeys suspects;
     private final Consumer<LogRecord.Unit> units;
     private final AtomicInteger silentTicks = new AtomicInteger();
     private volatile @Nullable Arrival arrival;
     private volatile int pauseTicks;
     private int fewestKeys = Integer.MAX_VALUE;
-    private int vainAnswers;
+    private int answersWithoutProgress;
 
     /** @param units applies the writes that were held back */
-    RepairReceiver(Databases databases, KeyspaceLog log, SuspectKeys suspects, Consumer<LogRecord.Unit> units) {
+    RepairReceiver(Databases databases, GroupLog log, SuspectKeys suspects, Consumer<LogRecord.Unit> units) {
         this.databases = databases;
         this.log = log;
         this.suspects = suspects;
@@ -167,7 +167,7 @@ final class RepairReceiver {
         arrival = null;
         pauseTicks = present.unstoredKeys == 0 ? 0 : Math.min(2 * pauseTicks + 1, MAX_PAUSE_TICKS);
         int left = log.dirtyKeys().size();
-        if (left >= fewestKeys && ++vainAnswers == MAX_VAIN_ANSWERS) {
+        if (left >= fewestKeys && ++answersWithoutProgress == MAX_ANSWERS_WITHOUT_PROGRESS) {
             log.invalidate("writes spread the keys to roll back too fast");
         }
         fewestKeys = Math.min(fewestKeys, left);
@@ -180,7 +180,7 @@ final class RepairReceiver {
     void reset() {
         arrival = null;
         fewestKeys = Integer.MAX_VALUE;
-        vainAnswers = 0;
+        answersWithoutProgress = 0;
     }
 
     /** One answer. The pieces come in the order of its header. */

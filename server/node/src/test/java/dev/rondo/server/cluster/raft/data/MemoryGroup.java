@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft.replicated;
+package dev.rondo.server.cluster.raft.data;
 
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -334,8 +334,8 @@ final class MemoryGroup {
             until(() -> machine().loads() > loads && !databases.isReplaying());
         }
 
-        KeyspaceStateMachine machine() {
-            return (KeyspaceStateMachine) data.stateMachine();
+        GroupStateMachine machine() {
+            return (GroupStateMachine) data.stateMachine();
         }
 
         @Override

@@ -11,7 +11,7 @@ import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.persistence.snapshot.CheckpointFile;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.toy.ReplayBugs;
 import dev.rondo.server.toy.TapeType;
@@ -87,7 +87,7 @@ class UnloadableValuesTest {
         Path file = folder.resolve("dump.rdb");
         Databases ofCheckpoint =
                 new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, new DataTypes(List.of(TapeType.TAPE)));
-        KeyspaceFile.read(file, ofCheckpoint, 0);
+        CheckpointFile.read(file, ofCheckpoint, 0);
         assertEquals(2, ofCheckpoint.memory().quarantined().keys());
         try (PlainNode node = PlainNode.with(WITH_TAPES, directives)) {
             WireClient client = node.connect();

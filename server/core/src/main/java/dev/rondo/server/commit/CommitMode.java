@@ -2,6 +2,7 @@ package dev.rondo.server.commit;
 
 import dev.rondo.server.keyspace.Slot;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +39,13 @@ public interface CommitMode {
     /** The number of complete replicas of the (locked) slot that receive every effect. */
     int replicas(Slot slot);
 
-    /**
-     * Creates a commit path for one event loop's clients, which records the writes that replicas must confirm. Returns
-     * null if replies never wait in this mode.
-     *
-     * @param progress called on any thread when writes may have been confirmed; it must only schedule work
-     */
-    @Nullable CommitLedger newLedger(Runnable progress);
+    /** Creates a commit path for one thread's clients. It passes on what their replies must wait for. */
+    default CommitPath path(Consumer<PendingCommit> pending) {
+        return path();
+    }
+
+    /** Adds an action that runs, on any thread, when commits may have been confirmed. It must only schedule work. */
+    default void whenProgressed(Runnable action) {}
 
     /** The largest write, or transaction with writes, that clients may send. Only the bytes of the arguments count. */
     default long maxRequestBytes() {
@@ -123,21 +124,6 @@ public interface CommitMode {
         return null;
     }
 
-    /**
-     * Counts a request with unconfirmed writes.
-     *
-     * @param lost whether another node serves the slot now
-     * @return the error for the client; null if the rules allow the normal reply
-     */
-    default @Nullable String unconfirmed(boolean lost) {
-        if (rules().withoutReplicas() == CommitRules.WithoutReplicas.CONTINUE) {
-            stats().unconfirmed.increment();
-            return null;
-        }
-        stats().refused.increment();
-        return lost ? LOST_TO_ANOTHER : NOT_REPLICATED;
-    }
-
     /** Creates a mode that does not wait for replicas. A write is committed as soon as {@code path} has received it. */
     static CommitMode async(CommitPath path, ToIntFunction<Slot> replicas, CommitRules rules) {
         CommitStats stats = new CommitStats();
@@ -155,11 +141,6 @@ public interface CommitMode {
             @Override
             public int replicas(Slot slot) {
                 return replicas.applyAsInt(slot);
-            }
-
-            @Override
-            public @Nullable CommitLedger newLedger(Runnable progress) {
-                return null;
             }
 
             @Override

@@ -58,6 +58,16 @@ public abstract sealed class ReservableLock permits Slot {
         }
     }
 
+    /** Runs an action under the lock. */
+    public void locked(Runnable action) {
+        lock();
+        try {
+            action.run();
+        } finally {
+            unlock();
+        }
+    }
+
     public boolean tryLock() {
         return lock.tryLock();
     }

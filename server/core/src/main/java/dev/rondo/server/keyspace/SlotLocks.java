@@ -73,6 +73,15 @@ public final class SlotLocks {
         }
     }
 
+    /** Adds the slots of a database from {@code first} to before {@code end}. */
+    public void addRange(Keyspace keyspace, int first, int end) {
+        if (end - first == KeySlot.SLOTS) {
+            addAll(keyspace);
+        } else {
+            keyspace.slots().subList(first, end).forEach(this::add);
+        }
+    }
+
     /** Adds every slot of a database. */
     public void addAll(Keyspace keyspace) {
         if (wholeDatabases.get(keyspace.database())) {

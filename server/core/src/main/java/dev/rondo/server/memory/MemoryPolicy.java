@@ -423,11 +423,6 @@ public final class MemoryPolicy {
         return !isFull() && (!isOverTolerance() || displacesOthers) && !hasFullReplica(slot) && mayGrowBy(0);
     }
 
-    /** What Raft logs may take to wait for a voter that is away. They must not take the room of stored keys. */
-    public long roomForRaftLogsBytes() {
-        return limits.heapBytes - usage.storedBytes();
-    }
-
     // ---- repairs ----
 
     /** The limit for the writes that a replica holds back during a repair. */

@@ -8,7 +8,7 @@ import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.raft.data.ReplicatedData;
+import dev.rondo.server.cluster.raft.ReplicatedForm;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.net.ChannelOpener;
@@ -70,7 +70,7 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
 
     @Override
     public WriteProgress.@Nullable Source writes() {
-        return raft != null && raft.data() instanceof ReplicatedData data ? data.writes() : null;
+        return raft != null && raft.form() instanceof ReplicatedForm form ? form.writes() : null;
     }
 
     private @Nullable Group group() {

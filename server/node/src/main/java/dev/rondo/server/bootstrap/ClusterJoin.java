@@ -100,7 +100,7 @@ record ClusterJoin(
 
         @Override
         public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
-            return replayer.apply(slot, version, nowMs, command);
+            return replayer.apply(slot, version, nowMs, command) == null;
         }
 
         @Override

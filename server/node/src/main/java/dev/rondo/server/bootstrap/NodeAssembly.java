@@ -29,12 +29,12 @@ import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.cluster.commands.RondoCommands;
 import dev.rondo.server.cluster.commands.SafetyCommands;
 import dev.rondo.server.cluster.raft.ClusterClock;
-import dev.rondo.server.cluster.raft.GroupData;
-import dev.rondo.server.cluster.raft.GroupParts;
 import dev.rondo.server.cluster.raft.PlacementSettings;
 import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.raft.ShardedData;
-import dev.rondo.server.cluster.raft.data.ReplicatedData;
+import dev.rondo.server.cluster.raft.RaftForm;
+import dev.rondo.server.cluster.raft.ReplicatedForm;
+import dev.rondo.server.cluster.raft.ShardedForm;
+import dev.rondo.server.cluster.raft.data.GroupParts;
 import dev.rondo.server.cluster.safety.LocalNode;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.status.ClusterInfo;
@@ -454,7 +454,7 @@ final class NodeAssembly {
 
     /** The term in which this node is the primary of its group; 0 if it is not. A single server has only one term. */
     private long primaryTerm() {
-        return raft != null && raft.data() instanceof ReplicatedData data ? data.term() : 1;
+        return raft != null && raft.form() instanceof ReplicatedForm data ? data.term() : 1;
     }
 
     private String replicationId() {
@@ -548,7 +548,7 @@ final class NodeAssembly {
                 .commands());
         commands.addAll(new RondoCommands(cluster, ofSafety, config, ofRondo).commands());
         ReplicationCommands ofReplication = new ReplicationCommands(shards(), new AofSyncState(storage));
-        if (raft != null && raft.data() instanceof ReplicatedData data) {
+        if (raft != null && raft.form() instanceof ReplicatedForm data) {
             ofReplication.waitFor(data.writes());
         }
         commands.addAll(ofReplication.commands(config.get(Config.COMMIT_MODE)));
@@ -672,7 +672,7 @@ final class NodeAssembly {
                     of,
                     databases,
                     config.form(),
-                    this::groupData,
+                    this::raftForm,
                     time,
                     Duration.ofMillis(config.get(Config.ELECTION_TIMEOUT_MS)),
                     directory.path(),
@@ -682,7 +682,9 @@ final class NodeAssembly {
                             ? new SingleServerData(
                                     runtime, config, snapshotNeeds(), this::node, () -> requireNonNull(state))
                             : null,
-                    this::holdBack,
+                    () -> node().commands(),
+                    pauseGate,
+                    watchdog,
                     this::stopRefused);
             rollback.add(made, RaftCluster::close);
             of.governBy(made);
@@ -692,21 +694,22 @@ final class NodeAssembly {
         }
     }
 
-    private GroupData groupData(GroupParts parts) {
+    private RaftForm raftForm(GroupParts parts) {
+        CommitRules rules = new ConfiguredCommits(config);
         if (!isSharded()) {
-            ReplicatedData data = new ReplicatedData(
-                    parts,
-                    new ReplicatedData.Commands(() -> node().commands(), stats, scripts, pauseGate, watchdog),
-                    new ConfiguredCommits(config),
-                    ReplicatedData.optionsFor(config.get(Config.COMMIT_MODE)));
-            data.observe(feed::append);
-            return data;
+            ReplicatedForm form = new ReplicatedForm(
+                    parts, stats, scripts, rules, ReplicatedForm.optionsFor(config.get(Config.COMMIT_MODE)));
+            form.observe(feed::append);
+            return form;
         }
-        return new ShardedData(
+        ClusterService of = requireNonNull(cluster);
+        return new ShardedForm(
                 parts,
-                requireNonNull(cluster),
-                new WatchedEffects(hooks.effects().apply(replayer::apply), watchdog),
-                new ConfiguredCommits(config),
+                of.self().id(),
+                of.replication().states(),
+                ShardedForm.redirectionsOf(of),
+                hooks.effects().apply(replayer::apply),
+                rules,
                 this::slotLeft);
     }
 

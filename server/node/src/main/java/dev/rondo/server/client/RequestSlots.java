@@ -3,6 +3,7 @@ package dev.rondo.server.client;
 import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.KeySlot;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,7 +25,7 @@ public record RequestSlots(CommandSpec spec, byte[][] arguments, List<Transactio
 
     /** Whether the request can use any slot: it has a command on all keys, or a script that names no key. */
     public boolean mayUseAll() {
-        return find().contains(CommitLedger.ALL_SLOTS);
+        return find().contains(PendingCommit.ALL_SLOTS);
     }
 
     private static void add(CommandSpec spec, byte[][] arguments, Set<Integer> slots) {
@@ -32,7 +33,7 @@ public record RequestSlots(CommandSpec spec, byte[][] arguments, List<Transactio
         if (!keys.isEmpty()) {
             keys.forEach(key -> slots.add(KeySlot.of(key)));
         } else if (spec.isWholeKeyspace() || spec.hasKeys() && spec.runsOn() != CommandSpec.RunsOn.EVENT_LOOP) {
-            slots.add(CommitLedger.ALL_SLOTS);
+            slots.add(PendingCommit.ALL_SLOTS);
         }
     }
 }

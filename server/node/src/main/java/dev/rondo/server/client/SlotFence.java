@@ -1,6 +1,6 @@
 package dev.rondo.server.client;
 
-import static dev.rondo.server.commit.CommitLedger.ALL_SLOTS;
+import static dev.rondo.server.commit.PendingCommit.ALL_SLOTS;
 
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.commit.CommitLedger;

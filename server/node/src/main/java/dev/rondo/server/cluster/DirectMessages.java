@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Carries messages between the {@link SlotAuthority authorities} of two nodes, and between other parts of theirs, such
@@ -49,8 +50,10 @@ public final class DirectMessages {
      * @param head the first part of the message
      * @param body makes the rest, of about {@code sizeBytes}, on a thread of the transport
      */
-    public void toAuthority(NodeId to, Purpose purpose, ByteBuffer head, long sizeBytes, Supplier<ByteBuffer> body) {
-        transport.send(to, purpose, sizeBytes, () -> new ByteBuffer[] {mark(FOR_AUTHORITY), head, body.get()});
+    public void toAuthority(NodeId to, Purpose purpose, ByteBuffer head, long sizeBytes, Supplier<ByteBuffer[]> body) {
+        transport.send(
+                to, purpose, sizeBytes, () -> Stream.concat(Stream.of(mark(FOR_AUTHORITY), head), Stream.of(body.get()))
+                        .toArray(ByteBuffer[]::new));
     }
 
     /** Sets the receiver of the messages that other nodes send with {@link #toAllowances}. It must not block. */

@@ -3,9 +3,7 @@ package dev.rondo.server.dispatch;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.keyspace.SlotLocks;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What one thread needs to run commands. Each {@link Dispatcher} and each {@link ScriptRunner} has its own instance.
@@ -22,11 +20,10 @@ record CommandContext(
         TransactionRunner transactions) {
 
     /** @param ledger records what the replies must wait for; null if they never wait in this commit mode */
-    static CommandContext of(
-            Node node, CommandStats.Shard stats, @Nullable CommitLedger ledger, KeyWaits.LateAnswer lateAnswer) {
-        CommitPath path = ledger == null ? node.commitMode().path() : ledger;
+    static CommandContext of(Node node, CommandStats.Shard stats, CommitLedger ledger, KeyWaits.LateAnswer lateAnswer) {
+
         boolean isCluster = node.ownership().isCluster();
-        Call call = new Call(node.databases(), path, stats, node.runtime().newRandom(), node.events(), isCluster);
+        Call call = new Call(node.databases(), ledger, stats, node.runtime().newRandom(), node.events(), isCluster);
         call.access(node.access());
         Execution execution = new Execution(node, call);
         Admission admission = new Admission(node, execution);

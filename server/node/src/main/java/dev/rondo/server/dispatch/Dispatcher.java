@@ -65,7 +65,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private final Ownership ownership;
     private final AccessControl access;
     private final Call call;
-    private final @Nullable HeldReplies held;
+    private final HeldReplies held;
     private final KeyWaits waits;
     private final SlotLocks locks;
     private final Prefetcher prefetcher = new Prefetcher();
@@ -95,7 +95,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         this.access = node.access();
         CommandStats.Shard stats = node.commandStats().newShard();
         this.held = HeldReplies.of(node.commitMode(), runtime::nanoTime, this::countError);
-        CommandContext context = CommandContext.of(node, stats, held == null ? null : held.ledger(), this::answerLate);
+        CommandContext context = CommandContext.of(node, stats, held.ledger(), this::answerLate);
         this.call = context.call();
         this.execution = context.execution();
         this.admission = context.admission();
@@ -156,7 +156,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     public void reject(Client client, CommandSpec spec, ReplyWriter reply, String error) {
         int start = reply.size();
         execution.reject(client, spec, reply, error);
-        answered(client, null, reply, start, held == null ? 0 : held.ledger().size());
+        answered(client, null, reply, start, held.ledger().size());
     }
 
     /** Whether a reply that waits can still become a redirection, such as MOVED. */
@@ -175,9 +175,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         if (databases.tracking().isOverfull()) {
             databases.tracking().shrink(databases);
         }
-        if (held != null) {
-            held.beginBatch();
-        }
+        held.beginBatch();
     }
 
     @Override
@@ -189,7 +187,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
 
     @Override
     public @Nullable Hold hold(Connection connection, ReplyWriter reply) {
-        return held == null ? null : held.hold(connection, reply);
+        return held.hold(connection, reply);
     }
 
     @Override
@@ -238,12 +236,12 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
         Client client = Client.of(connection);
         int start = reply.size();
-        int firstCommit = held == null ? 0 : held.ledger().size();
+        int firstCommit = held.ledger().size();
         reply.resp3(client.options().isResp3());
         reply.clearError();
         List<Transaction.Queued> queued = client.transaction().queue();
         try {
-            if (held != null && client.request().keyspacePass() != null) {
+            if (client.request().keyspacePass() != null) {
                 client.request().keyspacePass().returnCommits(held.ledger());
             }
             dispatch(client, arguments, reply);
@@ -274,9 +272,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private void relieveSharedLink(Client link, ReplyWriter reply, int start, int firstCommit) {
         if (Objects.requireNonNull(link.request().lastCommand()).is(Flag.READONLY)) {
             reply.truncate(start);
-            if (held != null) {
-                held.ledger().truncate(firstCommit);
-            }
+            held.ledger().truncate(firstCommit);
             Admission.sendBack(reply);
         } else {
             Objects.requireNonNull(link.gateway().headers()).endTurn();
@@ -311,10 +307,10 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         if (request != null && error != null) {
             RequestOrder.failed(client, request, error);
         }
-        if (held != null && client.readsLocally()) {
+        if (client.readsLocally()) {
             held.ledger().readLocally(firstCommit);
         }
-        if (held != null && held.ledger().size() > firstCommit) {
+        if (held.ledger().size() > firstCommit) {
             UnconfirmedReads.Read read =
                     RequestOrder.committed(client, request, held.ledger(), firstCommit, reply.size() > start);
             held.answered(start, reply.size(), firstCommit, read);
@@ -328,9 +324,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private void holdUntilConfirmed(Client client, ReplyWriter reply, int start, int firstCommit) {
         byte[] answer = Arrays.copyOfRange(reply.toByteArray(), start, reply.size());
         reply.truncate(start);
-        CommitLedger.PendingCommits commits = held == null || held.ledger().size() == firstCommit
-                ? null
-                : held.ledger().handOver(firstCommit);
+        CommitLedger.PendingCommits commits =
+                held.ledger().size() == firstCommit ? null : held.ledger().handOver(firstCommit);
         client.connection().suspend();
         client.connection().keepPushes();
         client.request().takeConfirmation().thenAccept(error -> client.connection()
@@ -349,7 +344,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
                 reply.truncate(start);
                 reply.error(PartialErrors.ofFlush(error));
             }
-        } else if (held != null) {
+        } else {
             pass.keepCommits(held.ledger(), firstCommit);
         }
     }
@@ -365,8 +360,8 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             CommitLedger.@Nullable PendingCommits commits,
             Consumer<ReplyWriter> answer) {
         int start = reply.size();
-        int firstCommit = held == null ? 0 : held.ledger().size();
-        if (held != null && commits != null) {
+        int firstCommit = held.ledger().size();
+        if (commits != null) {
             held.ledger().adopt(commits);
         }
         reply.resp3(client.options().isResp3());

@@ -18,7 +18,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -57,32 +56,19 @@ final class HeldReplies {
     /** Set by the first batch with commits. */
     private volatile @Nullable ScheduledExecutorService loop;
 
-    private HeldReplies(
-            CommitLedger ledger, CommitRules rules, CommitStats stats, LongSupplier nanoTime, Consumer<String> errors) {
-        this.ledger = ledger;
-        this.rules = rules;
-        this.stats = stats;
+    private HeldReplies(CommitMode mode, LongSupplier nanoTime, Consumer<String> errors) {
+        this.ledger = new CommitLedger(mode);
+        this.rules = mode.rules();
+        this.stats = mode.stats();
         this.nanoTime = nanoTime;
         this.errors = errors;
     }
 
-    /**
-     * Creates an object without replies. Returns null if replies never wait in this commit mode.
-     *
-     * @param errors called with the error of each reply that became an error
-     */
-    static @Nullable HeldReplies of(CommitMode mode, LongSupplier nanoTime, Consumer<String> errors) {
-        AtomicReference<@Nullable HeldReplies> self = new AtomicReference<>();
-        CommitLedger ledger = mode.newLedger(() -> {
-            HeldReplies held = self.get();
-            if (held != null) { // an acknowledgement for another event loop may come before this object exists
-                held.progress();
-            }
-        });
-        if (ledger != null) {
-            self.set(new HeldReplies(ledger, mode.rules(), mode.stats(), nanoTime, errors));
-        }
-        return self.get();
+    /** @param errors called with the error of each reply that became an error */
+    static HeldReplies of(CommitMode mode, LongSupplier nanoTime, Consumer<String> errors) {
+        HeldReplies held = new HeldReplies(mode, nanoTime, errors);
+        mode.whenProgressed(held::progress);
+        return held;
     }
 
     /** The commit path for the event loop's writes. */
@@ -287,7 +273,7 @@ final class HeldReplies {
          */
         boolean settle() {
             settled = true;
-            condition.decideEach();
+            condition.reconsider();
             ReplyWriter out = null;
             int done = 0;
             for (Reply each : spans) {

@@ -71,13 +71,13 @@ final class KeyWaits {
     private final Node node;
     private final Call call;
     private final Admission admission;
-    private final @Nullable CommitLedger ledger;
+    private final CommitLedger ledger;
     private final ReplyWriter reply = ReplyWriter.referring(1024);
     private final SlotLocks locks = new SlotLocks();
     /** The size of the writing requests that the present change has woken. No gate can hold them back. */
     private long wokenBytes;
 
-    KeyWaits(LateAnswer lateAnswer, Node node, Call call, Admission admission, @Nullable CommitLedger ledger) {
+    KeyWaits(LateAnswer lateAnswer, Node node, Call call, Admission admission, CommitLedger ledger) {
         this.runtime = node.runtime();
         this.lateAnswer = lateAnswer;
         this.node = node;
@@ -145,9 +145,7 @@ final class KeyWaits {
                 if (!admission.mayWait(blocked.client(), blocked.spec(), slot)) {
                     return node.ownership().refusal(slot.index(), blocked.client());
                 }
-                if (ledger != null) {
-                    ledger.read(slot);
-                }
+                ledger.read(slot);
             } finally {
                 slot.unlock();
             }
@@ -327,7 +325,7 @@ final class KeyWaits {
         reply.budget(node.databases().memory().reservations());
         reply.resp3(client.options().isResp3());
         reply.clearError();
-        int kept = ledger == null ? 0 : ledger.size();
+        int kept = ledger.size();
         call.begin(client, blocked.keyspace(), reply, nowMs);
         call.locked(blocked.keyWait().hasOneKey() || node.ownership().isCluster() ? slot : null, slot);
         call.command(blocked.spec(), blocked.arguments());
@@ -350,7 +348,7 @@ final class KeyWaits {
         blocked.late().took(runtime.nanoTime() - startNs);
         Consumer<ReplyWriter> answer = Faults.replyOf(blocked.arguments(), this::copyOfReply);
         reply.reset(); // a large reply must not stay in memory until the next client is served
-        CommitLedger.PendingCommits commits = ledger == null ? null : ledger.handOver(kept);
+        CommitLedger.PendingCommits commits = ledger.handOver(kept);
         blocked.home().answer(blocked, commits, answer);
     }
 

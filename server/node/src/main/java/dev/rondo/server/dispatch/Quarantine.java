@@ -74,6 +74,11 @@ public final class Quarantine {
         this.maxKeptBytes = maxKeptBytes;
     }
 
+    /** Whether this node has no quarantined key. */
+    public boolean isEmpty() {
+        return count.keys() == 0;
+    }
+
     /** Rejects a client's command that needs the value of a quarantined key. */
     void check(Call call) {
         if (count.keys() > 0 && !isExempt(call) && blocks(call.database(), call.spec(), call.arguments())) {

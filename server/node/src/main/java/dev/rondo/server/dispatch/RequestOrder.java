@@ -72,7 +72,7 @@ public final class RequestOrder {
     static UnconfirmedReads.@Nullable Read committed(
             Client client, @Nullable RequestSlots request, CommitLedger ledger, int first, boolean hasReply) {
         UnconfirmedReads reads = client.unconfirmedReads();
-        if (!ledger.hasWrites(first)) {
+        if (ledger.mayRedirect(first)) {
             return hasReply ? reads.add(ledger.slotOf(first)) : null;
         }
         if (!reads.isEmpty()) {

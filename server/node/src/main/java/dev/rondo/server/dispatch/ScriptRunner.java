@@ -49,7 +49,7 @@ final class ScriptRunner {
     private final Node node;
     private final Scripts scripts;
     private final Databases databases;
-    private final @Nullable CommitLedger ledger;
+    private final CommitLedger ledger;
     private final CommandContext context;
     private final Call call;
     private final SlotLocks locks;
@@ -68,7 +68,7 @@ final class ScriptRunner {
         this.node = node;
         this.scripts = node.scripts();
         this.databases = node.databases();
-        this.ledger = node.commitMode().newLedger(() -> {}); // the event loops of the clients hold the replies
+        this.ledger = new CommitLedger(node.commitMode()); // the event loops of the clients hold the replies
         this.context = CommandContext.of(node, node.commandStats().newShard(false), ledger, KeyWaits.LateAnswer.NONE);
         this.call = context.call();
         this.locks = context.locks();
@@ -223,7 +223,7 @@ final class ScriptRunner {
 
     /** Takes the commits of the last request, for the event loop of its client; null if there are none. */
     CommitLedger.@Nullable PendingCommits takeCommits() {
-        return ledger == null || ledger.size() == 0 ? null : ledger.handOver(0);
+        return ledger.size() == 0 ? null : ledger.handOver(0);
     }
 
     // ---- on an event loop ----

@@ -19,10 +19,10 @@ final class ScriptStarter {
 
     private final Node node;
     private final Execution execution;
-    private final @Nullable HeldReplies held;
+    private final HeldReplies held;
     private @Nullable ScriptRunner runner; // for short scripts; null at first, and after it has left with a script
 
-    ScriptStarter(Node node, Execution execution, @Nullable HeldReplies held) {
+    ScriptStarter(Node node, Execution execution, HeldReplies held) {
         this.node = node;
         this.execution = execution;
         this.held = held;
@@ -43,7 +43,7 @@ final class ScriptStarter {
             case NOT_BEGUN -> sendToThread(request, reply);
             case DONE -> {
                 request.client().request().received(request.spec(), execution.nowMs());
-                if (held != null && !Guard.run(log, "The commits of a script are not known", this::adoptCommits)) {
+                if (!Guard.run(log, "The commits of a script are not known", this::adoptCommits)) {
                     reply.truncate(start);
                     request.client().connection().close(); // its replies could be wrong
                 }
@@ -64,7 +64,7 @@ final class ScriptStarter {
 
     private void adoptCommits() {
         CommitLedger.PendingCommits commits = requireNonNull(runner).takeCommits();
-        if (held != null && commits != null) {
+        if (commits != null) {
             held.ledger().adopt(commits);
         }
     }

@@ -10,7 +10,7 @@ public interface MessageHandler {
      * Called for the messages of one node in order, one at a time. An event loop makes the calls for {@link
      * Purpose#CONTROL}. For the other purposes each node has its own thread, so blocking holds up only that node.
      *
-     * @param message is valid until this returns
+     * @param message belongs to the handler. For {@link Purpose#REPLICATION}, it is valid only until this returns
      * @throws IOException if the message is invalid. The transport logs this, and goes on with the next one
      */
     void received(Identity from, byte[] message, int length) throws IOException;

@@ -141,7 +141,7 @@ final class MessageReceiver {
         try {
             int length = message.readableBytes();
             byte[] bytes = length <= array.length ? array : new byte[length];
-            if (length <= Frames.MAX_BYTES) {
+            if (purpose == Purpose.REPLICATION && length <= Frames.MAX_BYTES) {
                 array = bytes;
             }
             message.readBytes(bytes, 0, length);

@@ -1,5 +1,6 @@
 package dev.rondo.raft.core;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -14,8 +15,11 @@ public record Entry(long index, long term, Content content) {
     /** What an entry is for. */
     public sealed interface Content permits Command, TermStart, Members {}
 
-    /** Bytes of the caller. They must not be changed after they were proposed. */
-    public record Command(byte[] bytes) implements Content {}
+    /**
+     * Bytes of the caller, in a part of an array. The log, the WAL and all followers share them, so nobody may change
+     * them or move the buffer's position.
+     */
+    public record Command(ByteBuffer bytes) implements Content {}
 
     /** The first entry of each leader. It commits the entries of earlier terms (paper 5.4.2 and 8). */
     public record TermStart() implements Content {}
@@ -25,7 +29,7 @@ public record Entry(long index, long term, Content content) {
     }
 
     public long sizeBytes() {
-        return OVERHEAD_BYTES + (content instanceof Command command ? command.bytes.length : 0);
+        return OVERHEAD_BYTES + (content instanceof Command command ? command.bytes.remaining() : 0);
     }
 
     /** The size of all these entries. */

@@ -1,5 +1,6 @@
 package dev.rondo.raft.core;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -59,7 +60,7 @@ final class Leadership {
     // ---- wishes ----
 
     /** Returns the position of the new entry, or null while the leadership is being transferred. */
-    @Nullable Position propose(byte[] command) {
+    @Nullable Position propose(ByteBuffer command) {
         return successor == null ? append(new Entry.Command(command)) : null;
     }
 

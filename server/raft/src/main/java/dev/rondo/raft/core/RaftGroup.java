@@ -1,5 +1,6 @@
 package dev.rondo.raft.core;
 
+import java.nio.ByteBuffer;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -223,7 +224,7 @@ public final class RaftGroup {
      * @return its position. The entry is committed if {@link Output#committed} contains this position. If it contains
      *     another term at the index, the entry is lost. Null if this member does not lead, or hands over
      */
-    public @Nullable Position propose(byte[] command) {
+    public @Nullable Position propose(ByteBuffer command) {
         return leadership == null ? null : leadership.propose(command);
     }
 

@@ -4,6 +4,7 @@ import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.Position;
 import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.core.Snapshot;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +26,6 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class Applier {
-    /** An entry that this node has executed as the leader. */
-    private record Executed(Position position, int records, int bytes) {}
 
     private final int number;
     private final RaftGroup group;
@@ -46,7 +45,7 @@ final class Applier {
     /** The end of the log when the checkpoint was loaded; -1 once the state has reached it. */
     private long replayEndIndex = -1;
 
-    private final ArrayDeque<Executed> tail = new ArrayDeque<>();
+    private final ArrayDeque<Position> tail = new ArrayDeque<>();
     private @Nullable LeaderTerm tailTerm;
     private Object source = new Object();
     /** Whether the state must be replaced by the checkpoint. */
@@ -131,15 +130,15 @@ final class Applier {
 
     /** The index of the last entry that is in the state. It may not be committed yet. */
     long executedIndex() {
-        return tail.isEmpty() ? appliedIndex : tail.getLast().position.index();
+        return tail.isEmpty() ? appliedIndex : tail.getLast().index();
     }
 
     // ---- changes of the state ----
 
     /** The leader has put records into the log that are in the state already. */
-    void executed(LeaderTerm term, Position position, int records, int bytes) {
+    void executed(LeaderTerm term, Position position) {
         tailTerm = term;
-        tail.add(new Executed(position, records, bytes));
+        tail.add(position);
     }
 
     /** The state has something that is not in the log. */
@@ -178,7 +177,7 @@ final class Applier {
         if (isGathering && tail.isEmpty() && group.role() == RaftGroup.Role.FOLLOWER && hasRoom(entries)) {
             return false; // no reply waits for a follower, and many records at once cost less each
         }
-        List<byte[]> commands = new ArrayList<>();
+        List<ByteBuffer> commands = new ArrayList<>();
         long lastIndex = appliedIndex;
         for (Entry entry : entries) {
             if (tail.isEmpty()) {
@@ -221,7 +220,7 @@ final class Applier {
     }
 
     /** Lets the machine apply records in the background. They are those of the entries up to an index. */
-    private void apply(Iterable<byte[]> records, long lastIndex) {
+    private void apply(Iterable<ByteBuffer> records, long lastIndex) {
         isApplying = true;
         isGathering = lastIndex == group.commitIndex();
         machine.apply(number, records)
@@ -240,16 +239,14 @@ final class Applier {
      * of the same term have no records: they are changes of members.
      */
     private boolean isInState(Entry entry) {
-        Executed next = tail.element();
-        boolean isSame = entry.position().equals(next.position);
-        if (isSame
-                || (entry.index() == next.position.index()
-                        && !invariants.contains(NodeInvariant.COMPARE_WITH_COMMITTED))) {
+        Position next = tail.element();
+        boolean isSame = entry.position().equals(next);
+        if (isSame || (entry.index() == next.index() && !invariants.contains(NodeInvariant.COMPARE_WITH_COMMITTED))) {
             tail.remove();
-            Objects.requireNonNull(tailTerm).commit(next.records, next.bytes);
+            Objects.requireNonNull(tailTerm).commitBatch();
             return true;
         }
-        return entry.term() == next.position.term() || !invariants.contains(NodeInvariant.COMPARE_WITH_COMMITTED);
+        return entry.term() == next.term() || !invariants.contains(NodeInvariant.COMPARE_WITH_COMMITTED);
     }
 
     // ---- checkpoints ----

@@ -1,5 +1,7 @@
 package dev.rondo.raft.node;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.Flow;
@@ -51,7 +53,7 @@ final class GroupDriver {
 
     private long lingersUntilNs;
 
-    /** Not null while the machine serves, if the node tracks followers. */
+    /** Not null while the machine serves. */
     private @Nullable ReplicationTracker tracker;
 
     /** The size of the entries that wait for the disk. */
@@ -157,7 +159,7 @@ final class GroupDriver {
             }
             stopServing(); // its records still get into the log, so they count if it is elected again
         }
-        if (node.options().isLogOnDisk() && applier.isLoaded()) {
+        if (applier.isLoaded()) {
             group.evict(applier.appliedIndex(), node.options().keptLogBytes());
         }
         return hasWork || mayApply;
@@ -264,7 +266,7 @@ final class GroupDriver {
 
     private void read(long index) {
         if (reading.add(index)) {
-            writer.read(number, index, node.options().raft().windowBytes(), entries -> loaded(index, entries));
+            writer.read(number, index, node.options().readBytes(), entries -> loaded(index, entries));
         }
     }
 
@@ -370,7 +372,7 @@ final class GroupDriver {
         serving = term;
         ticket = null;
         lingersUntilNs = node.nowNs();
-        tracker = node.options().tracksFollowers() ? new ReplicationTracker(group) : null;
+        tracker = new ReplicationTracker(group);
         publish(term);
         machine.leads(number, term);
     }
@@ -378,9 +380,7 @@ final class GroupDriver {
     private void publish(LeaderTerm term) {
         term.markFlow(group.flow());
         term.markDiskBehind(unsyncedBytes > node.options().maxUnappliedBytes());
-        if (tracker != null) {
-            term.replicated(tracker.now());
-        }
+        term.replicated(requireNonNull(tracker).now());
     }
 
     private void reportLeader() {
@@ -456,21 +456,14 @@ final class GroupDriver {
      * @return false if there are some, and this member does not lead any more
      */
     private boolean log(LeaderTerm term) {
-        List<byte[]> records = term.takeRecords();
         lingersUntilNs = node.nowNs() + LINGER_NS;
-        int first = 0;
-        while (first < records.size()) {
-            int end = Records.endOfEntry(records, first, maxEntryBytes);
-            byte[] entry = Records.join(records.subList(first, end));
-            Position position = group.term() == term.term() ? group.propose(entry) : null;
+        for (RecordAccumulator.Batch batch : term.takeBatches()) {
+            Position position = group.term() == term.term() ? group.propose(batch.bytes()) : null;
             if (position == null) {
                 return false;
             }
-            applier.executed(term, position, end - first, entry.length);
-            if (tracker != null) {
-                tracker.logged(position.index(), end - first);
-            }
-            first = end;
+            applier.executed(term, position);
+            requireNonNull(tracker).logged(position.index(), batch.records());
         }
         return true;
     }

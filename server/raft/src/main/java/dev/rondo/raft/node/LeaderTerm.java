@@ -2,8 +2,10 @@ package dev.rondo.raft.node;
 
 import dev.rondo.raft.core.Flow;
 import dev.rondo.raft.core.FollowerStatus;
-import java.util.ArrayList;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
@@ -26,8 +28,9 @@ public final class LeaderTerm {
     private final Consumer<LeaderTerm> signal;
     private final Runnable progressed;
 
-    private List<byte[]> records = new ArrayList<>(); // guarded by this, like the next fields
+    private final RecordAccumulator newRecords; // guarded by this, like the next fields
     private long newBytes; // of these records
+    private final Queue<RecordAccumulator.Batch> uncommitted = new ArrayDeque<>(); // taken before them
     private boolean areReadsSignalled;
     private long reads;
 
@@ -50,6 +53,7 @@ public final class LeaderTerm {
         this.options = options;
         this.signal = signal;
         this.progressed = progressed;
+        this.newRecords = new RecordAccumulator(options.maxBatchBytes());
     }
 
     /** The number of the Raft term. */
@@ -60,30 +64,56 @@ public final class LeaderTerm {
     // ---- for event loops ----
 
     /**
-     * Hands over the effects of a command, which must not be changed afterwards. The caller holds the lock under which
-     * it has executed the command. So the log gets conflicting records in the right order. Neither blocks nor fails.
+     * Hands over the effects of a command. The caller holds the lock under which it has executed the command. So the
+     * log gets conflicting records in the right order. Does not block.
      *
+     * @param encoder runs under the monitor of this term, so a large record should take the other method
      * @return the number of the record. The first one has number 1. It is 0 after {@link #diverged}, when no record can
      *     be used any more
      */
-    public long propose(byte[] record) {
+    public long propose(int sizeBytes, RecordEncoder encoder) {
         long number;
-        boolean isNews;
+        boolean isFirst;
         synchronized (this) {
             if (hasDiverged) {
                 return 0;
             }
-            records.add(record);
-            waitingBytes += Records.OVERHEAD_BYTES + record.length;
-            proposed++;
-            number = proposed;
-            isNews = newBytes == 0;
-            newBytes += Records.OVERHEAD_BYTES + record.length;
+            newRecords.add(sizeBytes, encoder);
+            isFirst = newBytes == 0;
+            number = count(Records.OVERHEAD_BYTES + sizeBytes);
         }
-        if (isNews) {
+        if (isFirst) {
             signal.accept(this);
         }
         return number;
+    }
+
+    /** The same for the result of {@link Records#entryOf}, which must not be changed afterwards. */
+    public long propose(byte[] entry) {
+        long number;
+        synchronized (this) {
+            if (hasDiverged) {
+                return 0;
+            }
+            newRecords.add(entry);
+            number = count(entry.length);
+        }
+        signal.accept(this);
+        return number;
+    }
+
+    private synchronized long count(int recordBytes) {
+        newBytes += recordBytes;
+        waitingBytes += recordBytes;
+        proposed++;
+        return proposed;
+    }
+
+    /** The records after the last {@link #committed} one. For a machine that takes them back after the term. */
+    public synchronized Iterable<ByteBuffer> uncommittedRecords() {
+        takeBatches();
+        return Records.of(
+                uncommitted.stream().map(RecordAccumulator.Batch::bytes).toList());
     }
 
     /**
@@ -171,7 +201,7 @@ public final class LeaderTerm {
         signal.accept(this);
     }
 
-    // ---- for any thread, if the node tracks followers. Record 0 stands for all entries before the term ----
+    // ---- for any thread. Record 0 stands for all entries before the term ----
 
     /** The number of other voters that have a record at least in memory. */
     public int followersThatReceived(long record) {
@@ -229,13 +259,10 @@ public final class LeaderTerm {
     }
 
     /** Returns the new records. Later ones cause a signal. */
-    synchronized List<byte[]> takeRecords() {
+    synchronized List<RecordAccumulator.Batch> takeBatches() {
+        List<RecordAccumulator.Batch> taken = newRecords.take();
+        uncommitted.addAll(taken);
         newBytes = 0;
-        if (records.isEmpty()) {
-            return List.of();
-        }
-        List<byte[]> taken = records;
-        records = new ArrayList<>();
         return taken;
     }
 
@@ -254,11 +281,12 @@ public final class LeaderTerm {
         return reads;
     }
 
-    /** The next records are committed. */
-    void commit(int count, int bytes) {
+    /** The next batch is committed. */
+    void commitBatch() {
         synchronized (this) {
-            committed += count;
-            waitingBytes -= bytes;
+            RecordAccumulator.Batch batch = uncommitted.remove();
+            committed += batch.records();
+            waitingBytes -= batch.bytes().remaining();
         }
         progressed.run();
     }

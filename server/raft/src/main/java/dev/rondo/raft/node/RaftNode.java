@@ -9,7 +9,6 @@ import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -25,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -229,23 +229,17 @@ public final class RaftNode {
         return ask(group, (driver, answer) -> answer.complete(action.apply(driver.group())));
     }
 
-    /**
-     * The size of each group's log in memory; 0 for groups that this node does not have. Unlike {@link #execute}, this
-     * does not wake the groups.
-     */
-    public CompletableFuture<long[]> logBytes() {
-        return ask(answer -> {
-            long[] sizes = new long[groups.length];
-            Arrays.setAll(
-                    sizes,
-                    group -> groups[group] == null ? 0 : groups[group].group().logBytes());
-            answer.complete(sizes);
-        });
+    /** The size of all logs in memory. Unlike {@link #execute}, this does not wake the groups. */
+    public CompletableFuture<Long> logBytes() {
+        return ask(answer -> answer.complete(Stream.of(groups)
+                .filter(Objects::nonNull)
+                .mapToLong(driver -> driver.group().logBytes())
+                .sum()));
     }
 
-    /** The size of the log on disk, after the checkpoints. */
-    public GroupStore.Size storedLog() {
-        return outside.store().size();
+    /** The size of each group's log on disk, after its checkpoint. */
+    public Map<Integer, GroupStore.Size> storedLogs() {
+        return outside.store().sizes();
     }
 
     /**

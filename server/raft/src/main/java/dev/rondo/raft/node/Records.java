@@ -1,6 +1,9 @@
 package dev.rondo.raft.node;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
@@ -8,61 +11,52 @@ import java.util.NoSuchElementException;
 /** The form of records in an entry of the log. Each has its length in four bytes, and then its own bytes. */
 public final class Records {
     /** What a record needs besides its own bytes. */
-    static final int OVERHEAD_BYTES = Integer.BYTES;
+    public static final int OVERHEAD_BYTES = Integer.BYTES;
+
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     private Records() {}
 
-    /** Returns the end of the records from {@code first} on that fit into an entry, but at least of one. */
-    static int endOfEntry(List<byte[]> records, int first, int maxBytes) {
-        int end = first;
-        long bytes = 0;
-        while (end < records.size()) {
-            bytes += OVERHEAD_BYTES + records.get(end).length;
-            if (bytes > maxBytes && end > first) {
-                break;
-            }
-            end++;
-        }
-        return end;
+    /** Writes a record with its length, and returns the offset after it. */
+    static int write(byte[] array, int offset, int sizeBytes, RecordEncoder encoder) {
+        INTS.set(array, offset, sizeBytes);
+        encoder.encode(array, offset + OVERHEAD_BYTES);
+        return offset + OVERHEAD_BYTES + sizeBytes;
     }
 
-    static byte[] join(List<byte[]> records) {
-        int bytes = 0;
-        for (byte[] each : records) {
-            bytes = Math.addExact(bytes, OVERHEAD_BYTES + each.length);
-        }
-        ByteBuffer entry = ByteBuffer.allocate(bytes);
-        records.forEach(each -> entry.putInt(each.length).put(each));
-        return entry.array();
+    /** Returns an entry with a single record. */
+    public static byte[] entryOf(int sizeBytes, RecordEncoder encoder) {
+        byte[] entry = new byte[Math.addExact(OVERHEAD_BYTES, sizeBytes)];
+        write(entry, 0, sizeBytes, encoder);
+        return entry;
     }
 
     /**
-     * Returns the records of some entries, in their order. Each is copied only when it is asked for. So the thread that
-     * applies a record does this work, and finds the record in the processor's cache. The iterator throws an {@link
-     * IllegalStateException} if an entry is damaged.
+     * Returns the records of some entries in their order, as views of the entries' arrays. The iterator throws an
+     * {@link IllegalStateException} if an entry is damaged.
      */
-    public static Iterable<byte[]> of(List<byte[]> entries) {
+    public static Iterable<ByteBuffer> of(List<ByteBuffer> entries) {
         return () -> new Reader(entries.iterator());
     }
 
-    private static final class Reader implements Iterator<byte[]> {
-        private final Iterator<byte[]> entries;
+    private static final class Reader implements Iterator<ByteBuffer> {
+        private final Iterator<ByteBuffer> entries;
         private ByteBuffer rest = ByteBuffer.allocate(0);
 
-        Reader(Iterator<byte[]> entries) {
+        Reader(Iterator<ByteBuffer> entries) {
             this.entries = entries;
         }
 
         @Override
         public boolean hasNext() {
             while (!rest.hasRemaining() && entries.hasNext()) {
-                rest = ByteBuffer.wrap(entries.next());
+                rest = entries.next().slice();
             }
             return rest.hasRemaining();
         }
 
         @Override
-        public byte[] next() {
+        public ByteBuffer next() {
             if (!hasNext()) {
                 throw new NoSuchElementException();
             }
@@ -70,8 +64,8 @@ public final class Records {
             if (length < 0 || length > rest.remaining()) {
                 throw new IllegalStateException("a committed entry of " + rest.limit() + " bytes is damaged");
             }
-            byte[] record = new byte[length];
-            rest.get(record);
+            ByteBuffer record = rest.slice(rest.position(), length);
+            rest.position(rest.position() + length);
             return record;
         }
     }

@@ -2,6 +2,7 @@ package dev.rondo.raft.node;
 
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Snapshot;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +33,7 @@ public interface StateMachine {
      * asked to do with this group before. Until the future is complete, the node passes on nothing else of this group,
      * neither records nor news, and the group goes on storing and voting. If the future fails, the node stops.
      */
-    CompletableFuture<?> apply(int group, Iterable<byte[]> records);
+    CompletableFuture<?> apply(int group, Iterable<ByteBuffer> records);
 
     /** Follows {@link #restore} when the state has caught up with the log that this node had at that time. */
     default void replayed(int group) {}

@@ -3,8 +3,10 @@ package dev.rondo.raft.wal;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.zip.CRC32C;
 
 /**
  * Reads what a {@link ByteWriter} has written, from a part of an array. The bytes may be anything: a method that does
@@ -19,8 +21,19 @@ final class ByteReader {
     private final byte[] bytes;
     private int at;
     private final int end;
+    private final boolean ownsArray;
 
     ByteReader(byte[] bytes, int from, int to) {
+        this(bytes, from, to, false);
+    }
+
+    /** A reader of an array that nobody changes any more, so that results may refer to it. */
+    static ByteReader owning(byte[] bytes, int from, int to) {
+        return new ByteReader(bytes, from, to, true);
+    }
+
+    private ByteReader(byte[] bytes, int from, int to, boolean ownsArray) {
+        this.ownsArray = ownsArray;
         this.bytes = bytes;
         this.at = from;
         this.end = to;
@@ -80,9 +93,19 @@ final class ByteReader {
         return (int) count;
     }
 
-    byte[] readBytes(int count) throws IOException {
+    /** Copies the bytes, unless they are most of an array that the result may keep. */
+    ByteBuffer readBytes(int count) throws IOException {
         int from = skip(count);
-        return Arrays.copyOfRange(bytes, from, at);
+        return ownsArray && count >= bytes.length / 2
+                ? ByteBuffer.wrap(bytes, from, count)
+                : ByteBuffer.wrap(Arrays.copyOfRange(bytes, from, at));
+    }
+
+    /** The CRC-32C of the remaining bytes. */
+    int checksum() {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, at, remaining());
+        return (int) crc.getValue();
     }
 
     /** Copies the remaining bytes. */

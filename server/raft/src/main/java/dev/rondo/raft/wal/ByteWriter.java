@@ -2,6 +2,7 @@ package dev.rondo.raft.wal;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -12,22 +13,14 @@ import java.util.Arrays;
 final class ByteWriter {
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-    private static final int INITIAL_BYTES = 1024;
+    private static final int INITIAL_BYTES = 128;
     /** An array that was needed for a large content is not kept. */
     private static final int MAX_SPARE_BYTES = 4 << 20;
     /** The largest array that every JVM can have. */
     private static final int MAX_BYTES = Integer.MAX_VALUE - 8;
 
-    private byte[] bytes;
+    private byte[] bytes = new byte[INITIAL_BYTES];
     private int size;
-
-    ByteWriter() {
-        this(INITIAL_BYTES);
-    }
-
-    ByteWriter(long expectedBytes) {
-        bytes = new byte[(int) Math.min(MAX_BYTES, expectedBytes)];
-    }
 
     int size() {
         return size;
@@ -76,6 +69,12 @@ final class ByteWriter {
     void write(byte[] source, int from, int to) {
         int at = grow(to - from);
         System.arraycopy(source, from, bytes, at, to - from);
+    }
+
+    /** Leaves the buffer as it is. */
+    void write(ByteBuffer source) {
+        int at = grow(source.remaining());
+        source.get(source.position(), bytes, at, source.remaining());
     }
 
     /** Replaces a number that was written before. */

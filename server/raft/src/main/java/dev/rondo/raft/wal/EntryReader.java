@@ -1,13 +1,15 @@
 package dev.rondo.raft.wal;
 
 import dev.rondo.raft.core.Entry;
+import java.io.EOFException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a group's entries from an open WAL, between two writes. It checks each frame, so that a damaged disk
- * can't spread wrong entries to other nodes.
+ * One read of a group's entries from an open WAL, between two writes. It reads only these entries, although those of
+ * other groups lie between them. It checks each one, so that a damaged disk can't spread wrong entries to other nodes.
  */
 final class EntryReader {
     private final WalFolder folder;
@@ -26,42 +28,43 @@ final class EntryReader {
     }
 
     List<Entry> read() throws IOException {
-        while (nextPosition() != GroupIndex.MISSING) {
-            readFrom(index.segmentAt(nextPosition()));
+        for (GroupIndex.Place place = next(); place != null; place = next()) {
+            readFrom(index.segmentAt(place.position()));
         }
         return entries;
     }
 
-    private long nextPosition() {
-        return remainingBytes > 0 ? group.position(nextIndex) : GroupIndex.MISSING;
+    private GroupIndex.@Nullable Place next() {
+        return remainingBytes > 0 ? group.placeOf(nextIndex) : null;
     }
 
-    /** Reads while the next entry comes later in this segment. Copied entries can be in any order. */
+    /** Reads while the next entry is in this segment. Copied entries can be in any order. */
     private void readFrom(Segment segment) throws IOException {
-        long end = index.endOf(segment);
-        try (SegmentReader reader = SegmentReader.open(folder, segment.start, end)) {
-            if (reader == null) {
-                throw damaged(segment, 0);
-            }
-            reader.seek(segment.frameBefore(nextPosition()));
-            while (nextPosition() >= segment.start + reader.offset() && nextPosition() < end) {
-                if (!reader.nextFrame()) {
-                    throw damaged(segment, reader.offset());
-                }
-                readFrame(reader);
-            }
-        }
-    }
-
-    private void readFrame(SegmentReader reader) throws IOException {
-        while (reader.nextRecord()) {
-            if (reader.recordPosition() == nextPosition()) {
-                Entry entry = WalRecords.readEntry(reader.record());
+        try (WalFolder.WalFile file = folder.open(Segment.fileName(segment.start))) {
+            for (GroupIndex.Place place = next();
+                    place != null && index.segmentAt(place.position()) == segment;
+                    place = next()) {
+                Entry entry = read(file, segment, place);
                 entries.add(entry);
                 remainingBytes -= entry.sizeBytes();
                 nextIndex++;
             }
         }
+    }
+
+    private Entry read(WalFolder.WalFile file, Segment segment, GroupIndex.Place place) throws IOException {
+        long offset = place.position() - segment.start;
+        byte[] bytes = new byte[place.sizeBytes() - SegmentWriter.LENGTH_BYTES];
+        try {
+            file.read(offset + SegmentWriter.LENGTH_BYTES, bytes, 0, bytes.length);
+        } catch (EOFException e) {
+            throw damaged(segment, offset);
+        }
+        ByteReader record = ByteReader.owning(bytes, 0, bytes.length);
+        if (record.checksum() != place.checksum()) {
+            throw damaged(segment, offset);
+        }
+        return WalRecords.readEntry(record);
     }
 
     private IOException damaged(Segment segment, long offset) {

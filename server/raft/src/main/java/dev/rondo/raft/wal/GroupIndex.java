@@ -2,9 +2,10 @@ package dev.rondo.raft.wal;
 
 import java.io.IOException;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The state of a group, and where the WAL has its entries. It needs 12 bytes for each entry. Used by one thread at a
+ * The state of a group, and where the WAL has its entries. It needs 16 bytes for each entry. Used by one thread at a
  * time.
  */
 final class GroupIndex {
@@ -19,13 +20,23 @@ final class GroupIndex {
         void changed(long position, long sizeBytes);
     }
 
+    /**
+     * A record in the WAL.
+     *
+     * @param sizeBytes with the length before it
+     * @param checksum of the record without that length. So one entry can be read without the rest of its frame
+     */
+    record Place(long position, int sizeBytes, int checksum) {}
+
     private final Usage usage;
     private GroupState state = GroupState.NEW;
     /** The places of the entries after the checkpoint. */
     private long[] positions = new long[INITIAL_ENTRIES];
 
     private int[] sizes = new int[INITIAL_ENTRIES];
+    private int[] checksums = new int[INITIAL_ENTRIES];
     private int count;
+    private long bytes;
 
     GroupIndex(Usage usage) {
         this.usage = usage;
@@ -37,6 +48,11 @@ final class GroupIndex {
 
     int entries() {
         return count;
+    }
+
+    /** The size of the entries after the checkpoint. */
+    long bytes() {
+        return bytes;
     }
 
     private long lastIndex() {
@@ -55,6 +71,12 @@ final class GroupIndex {
     /** Where the WAL has an entry, or {@link #MISSING}. */
     long position(long index) {
         return contains(index) ? positions[(int) slot(index)] : MISSING;
+    }
+
+    /** Null if there is no such entry. */
+    @Nullable Place placeOf(long index) {
+        int slot = (int) slot(index);
+        return position(index) == MISSING ? null : new Place(positions[slot], sizes[slot], checksums[slot]);
     }
 
     boolean hasEntryBefore(long position) {
@@ -87,16 +109,19 @@ final class GroupIndex {
     private void replacePlaces(long removed, int newCount) {
         long[] oldPositions = positions;
         int[] oldSizes = sizes;
+        int[] oldChecksums = checksums;
         int oldCount = count;
         count = newCount;
         positions = new long[Math.max(newCount, INITIAL_ENTRIES)];
         sizes = new int[positions.length];
+        checksums = new int[positions.length];
         Arrays.fill(positions, MISSING);
         for (int i = 0; i < oldCount; i++) {
             long slot = i - removed;
             if (slot >= 0 && slot < newCount) {
                 positions[(int) slot] = oldPositions[i];
                 sizes[(int) slot] = oldSizes[i];
+                checksums[(int) slot] = oldChecksums[i];
             } else {
                 release(oldPositions[i], oldSizes[i]);
             }
@@ -105,12 +130,13 @@ final class GroupIndex {
 
     private void release(long position, int sizeBytes) {
         if (position != MISSING) {
+            bytes -= sizeBytes;
             usage.changed(position, -sizeBytes);
         }
     }
 
     /** The WAL has a new entry, which replaces all entries from its index on. */
-    void append(long index, long position, int sizeBytes) throws IOException {
+    void append(long index, Place place) throws IOException {
         if (index <= state.snapshot().index() || index > lastIndex() + 1) {
             throw new IOException("entry " + index + " does not continue a log with the entries from "
                     + (state.snapshot().index() + 1) + " to " + lastIndex());
@@ -122,24 +148,27 @@ final class GroupIndex {
         if (count == positions.length) {
             positions = Arrays.copyOf(positions, 2 * count);
             sizes = Arrays.copyOf(sizes, 2 * count);
+            checksums = Arrays.copyOf(checksums, 2 * count);
         }
-        place(count++, position, sizeBytes);
+        set(count++, place);
     }
 
     /** The WAL has another copy of an entry. */
-    void move(long index, long position, int sizeBytes) throws IOException {
+    void move(long index, Place place) throws IOException {
         if (!contains(index)) {
             throw new IOException("there is a copy of entry " + index + ", which is not in the log");
         }
         int slot = (int) slot(index);
         release(positions[slot], sizes[slot]);
-        place(slot, position, sizeBytes);
+        set(slot, place);
     }
 
-    private void place(int slot, long position, int sizeBytes) {
-        positions[slot] = position;
-        sizes[slot] = sizeBytes;
-        usage.changed(position, sizeBytes);
+    private void set(int slot, Place place) {
+        positions[slot] = place.position;
+        sizes[slot] = place.sizeBytes;
+        checksums[slot] = place.checksum;
+        bytes += place.sizeBytes;
+        usage.changed(place.position, place.sizeBytes);
     }
 
     /** The group was forgotten. */

@@ -32,29 +32,27 @@ public interface GroupStore extends AutoCloseable {
     /** The node is no longer a member of the group, and forgets everything about it. */
     record Forget(int group) implements Change {}
 
-    /** The entries after the checkpoints of all groups. */
+    /** The entries after the checkpoint of a group. */
     record Size(long entries, long bytes) {}
 
-    /** What was stored when the store was opened, by group. Groups that were never stored are not in the map. */
+    /**
+     * What was stored when the store was opened, by group. It lacks the entries with commands; see {@link #read}.
+     * Groups that were never stored are not in the map.
+     */
     Map<Integer, StoredState> groups();
 
     /** Writes the records, and returns when they are on disk. One call costs one fsync, however many records it has. */
     void write(List<Change> records) throws IOException;
 
     /**
-     * Reads a group's entries from an index on, until they reach a size. Only a node that leaves its log on disk needs
-     * this method and {@link #size}.
+     * Reads a group's entries from an index on, until they reach a size.
      *
      * @return nothing if the index is not between the checkpoint and the end of the log
      */
-    default List<Entry> read(int group, long index, long maxBytes) throws IOException {
-        throw new UnsupportedOperationException("this store can't read entries");
-    }
+    List<Entry> read(int group, long index, long maxBytes) throws IOException;
 
-    /** The size after the last write. Any thread may call it. */
-    default Size size() {
-        throw new UnsupportedOperationException("this store does not know its size");
-    }
+    /** The sizes after the last write, by group. Any thread may call it, and the result can change meanwhile. */
+    Map<Integer, Size> sizes();
 
     @Override
     void close() throws IOException;

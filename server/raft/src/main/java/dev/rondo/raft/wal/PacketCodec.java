@@ -48,9 +48,38 @@ public final class PacketCodec {
 
     private PacketCodec() {}
 
-    /** Returns the packet with these messages. */
-    public static ByteBuffer encode(List<GroupMessage> messages) {
-        ByteWriter out = new ByteWriter(GroupMessage.sizeBytes(messages));
+    /** A packet in the making. It refers to large commands, so all followers get the bytes that the log has. */
+    private static final class Pieces {
+        private static final int MIN_SHARED_BYTES = 1024;
+
+        final ByteWriter out = new ByteWriter();
+        private final List<ByteBuffer> ended = new ArrayList<>();
+        private int start; // of the bytes in out that are in no piece yet
+
+        void add(ByteBuffer command) {
+            if (command.remaining() < MIN_SHARED_BYTES) {
+                out.write(command);
+            } else {
+                endPiece();
+                ended.add(command.duplicate());
+            }
+        }
+
+        private void endPiece() {
+            ended.add(ByteBuffer.wrap(out.array(), start, out.size() - start));
+            start = out.size();
+        }
+
+        ByteBuffer[] finish() {
+            endPiece();
+            return ended.toArray(ByteBuffer[]::new);
+        }
+    }
+
+    /** Returns the pieces of the packet with these messages. */
+    public static ByteBuffer[] encode(List<GroupMessage> messages) {
+        Pieces pieces = new Pieces();
+        ByteWriter out = pieces.out;
         out.writeByte(VERSION);
         Message previous = null;
         for (GroupMessage each : messages) {
@@ -65,19 +94,19 @@ public final class PacketCodec {
                 RaftCodec.writeMember(out, message.to());
             }
             out.writeVarint(message.term());
-            writeFields(out, message);
+            writeFields(pieces, message);
             previous = message;
         }
-        return ByteBuffer.wrap(out.array(), 0, out.size());
+        return pieces.finish();
     }
 
     /**
-     * Returns the messages of the packet in a part of a buffer. They do not refer to the buffer.
+     * Returns the messages of the packet in a part of a buffer. They may refer to the buffer, so nobody may change it.
      *
      * @throws IOException if the bytes are not a packet of this version. No bytes do more harm than that
      */
     public static List<GroupMessage> decode(byte[] buffer, int offset, int length) throws IOException {
-        ByteReader in = new ByteReader(buffer, offset, offset + length);
+        ByteReader in = ByteReader.owning(buffer, offset, offset + length);
         int version = in.readByte();
         if (version != VERSION) {
             throw new IOException("a Raft packet has version " + version + ", but this node knows only " + VERSION);
@@ -135,10 +164,11 @@ public final class PacketCodec {
         return message instanceof Message.TimeoutNow ? TIMEOUT_NOW : LATER_TERM;
     }
 
-    private static void writeFields(ByteWriter out, Message message) {
+    private static void writeFields(Pieces pieces, Message message) {
+        ByteWriter out = pieces.out;
         if (message instanceof Message.AppendRequest request) {
             RaftCodec.writePosition(out, request.previous());
-            writeEntries(out, request.entries());
+            writeEntries(pieces, request.entries());
             out.writeVarint(request.commitIndex());
         } else if (message instanceof Message.Appended answer) {
             out.writeVarint(answer.index());
@@ -168,7 +198,7 @@ public final class PacketCodec {
             RaftCodec.writePosition(out, newer.last());
             RaftCodec.writeSnapshot(out, newer.start());
             RaftCodec.writePosition(out, newer.previous());
-            writeEntries(out, newer.entries());
+            writeEntries(pieces, newer.entries());
         } else if (message instanceof Message.Received answer) {
             out.writeVarint(answer.index());
         } else if (message instanceof Message.RecoveringVote vote) {
@@ -180,9 +210,9 @@ public final class PacketCodec {
         }
     }
 
-    private static void writeEntries(ByteWriter out, List<Entry> entries) {
-        out.writeVarint(entries.size());
-        entries.forEach(entry -> RaftCodec.writeEntry(out, entry));
+    private static void writeEntries(Pieces pieces, List<Entry> entries) {
+        pieces.out.writeVarint(entries.size());
+        entries.forEach(entry -> RaftCodec.writeEntry(pieces.out, entry, pieces::add));
     }
 
     private static Message readMessage(ByteReader in, int kind, MemberId from, MemberId to) throws IOException {
@@ -197,7 +227,8 @@ public final class PacketCodec {
                 new Message.Heartbeat(from, to, term, in.readVarint(), in.readVarint(), RaftCodec.readBoolean(in));
             case HEARTBEAT_ANSWER ->
                 new Message.HeartbeatAnswer(from, to, term, in.readVarint(), readIntake(in), RaftCodec.readBoolean(in));
-            case PROBE -> new Message.Probe(from, to, term, in.readBytes(in.readCount(1)).length);
+            case PROBE ->
+                new Message.Probe(from, to, term, in.readBytes(in.readCount(1)).remaining());
             case PROBE_ANSWER -> new Message.ProbeAnswer(from, to, term);
             case VOTE_REQUEST -> new Message.VoteRequest(from, to, term, readBallot(in), RaftCodec.readPosition(in));
             case VOTE_ANSWER -> new Message.VoteAnswer(from, to, term, readBallot(in), RaftCodec.readBoolean(in));

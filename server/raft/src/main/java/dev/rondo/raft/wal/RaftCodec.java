@@ -7,8 +7,10 @@ import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Position;
 import dev.rondo.raft.core.Snapshot;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The byte forms of the data of a Raft group, the same on disk and in the network. They have no version: the files and
@@ -40,13 +42,17 @@ public final class RaftCodec {
     }
 
     static void writeEntry(ByteWriter out, Entry entry) {
+        writeEntry(out, entry, out::write);
+    }
+
+    /** @param commands gets the bytes of a command, which are the end of its entry */
+    static void writeEntry(ByteWriter out, Entry entry, Consumer<ByteBuffer> commands) {
         out.writeVarint(entry.index());
         out.writeVarint(entry.term());
         if (entry.content() instanceof Entry.Command command) {
-            byte[] bytes = command.bytes();
             out.writeByte(COMMAND);
-            out.writeVarint(bytes.length);
-            out.write(bytes, 0, bytes.length);
+            out.writeVarint(command.bytes().remaining());
+            commands.accept(command.bytes());
         } else if (entry.content() instanceof Members members) {
             out.writeByte(MEMBERS);
             writeMembers(out, members);

@@ -1,18 +1,11 @@
 package dev.rondo.raft.wal;
 
 import java.util.HexFormat;
-import java.util.Objects;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** One of the files that a WAL consists of. Its name has the WAL position of its first byte. */
 final class Segment {
     private static final Pattern FILE_NAME = Pattern.compile("raft-([0-9a-f]{16})\\.log");
-
-    private static final int FRAME_DISTANCE_BYTES = 64 << 10;
-
-    /** The WAL positions of some frames. A reader must begin at a frame, because only frames have checksums. */
-    private final TreeSet<Long> frames = new TreeSet<>();
 
     final long start;
     /** The size of the records in this segment that are still needed. */
@@ -20,19 +13,6 @@ final class Segment {
 
     Segment(long start) {
         this.start = start;
-        frames.add(start + SegmentHeader.BYTES);
-    }
-
-    /** A frame begins at this WAL position. */
-    void noteFrame(long position) {
-        if (position - frames.last() >= FRAME_DISTANCE_BYTES) {
-            frames.add(position);
-        }
-    }
-
-    /** The WAL position of a frame that begins shortly before a record. */
-    long frameBefore(long recordPosition) {
-        return Objects.requireNonNull(frames.floor(recordPosition));
     }
 
     static String fileName(long start) {

@@ -83,7 +83,8 @@ record SegmentHeader(Identity identity, long start, long salt) {
         long start = in.readLong();
         long salt = in.readLong();
         MemberId member = RaftCodec.readMember(in);
-        String cluster = new String(in.readBytes(in.readCount(1)), StandardCharsets.UTF_8);
+        String cluster =
+                StandardCharsets.UTF_8.decode(in.readBytes(in.readCount(1))).toString();
         return new SegmentHeader(new Identity(cluster, member), start, salt);
     }
 

@@ -80,13 +80,6 @@ final class SegmentReader implements Closeable {
         return size - offset;
     }
 
-    /** Goes on with the frame at this WAL position. */
-    void seek(long position) {
-        offset = position - header.start();
-        from = 0;
-        to = 0;
-    }
-
     /** Goes to the next frame. Returns false if there is no valid one at this place. */
     boolean nextFrame() throws IOException {
         if (!isHeaderNext()) {

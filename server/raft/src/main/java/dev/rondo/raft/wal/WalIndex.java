@@ -38,11 +38,6 @@ final class WalIndex {
         return segments.floorEntry(position).getValue();
     }
 
-    /** A frame begins at this position. */
-    void noteFrame(long position) {
-        segmentAt(position).noteFrame(position);
-    }
-
     /** Where the next segment begins, or {@link #NONE}. */
     long endOf(Segment segment) {
         Long next = segments.higherKey(segment.start);
@@ -58,14 +53,6 @@ final class WalIndex {
         long sum = 0;
         for (Segment each : segments.values()) {
             sum += each.liveBytes;
-        }
-        return sum;
-    }
-
-    long liveEntries() {
-        long sum = 0;
-        for (GroupIndex each : groups.values()) {
-            sum += each.entries();
         }
         return sum;
     }
@@ -94,10 +81,11 @@ final class WalIndex {
     /** Takes note of a record at the end of the WAL. */
     void apply(long position, ByteReader record) throws IOException {
         int sizeBytes = SegmentWriter.LENGTH_BYTES + record.remaining();
+        GroupIndex.Place place = new GroupIndex.Place(position, sizeBytes, record.checksum());
         int kind = record.readByte();
         switch (kind) {
-            case WalRecords.ENTRY -> known(record.readIntVarint()).append(record.readVarint(), position, sizeBytes);
-            case WalRecords.COPY -> known(record.readIntVarint()).move(record.readVarint(), position, sizeBytes);
+            case WalRecords.ENTRY -> known(record.readIntVarint()).append(record.readVarint(), place);
+            case WalRecords.COPY -> known(record.readIntVarint()).move(record.readVarint(), place);
             case WalRecords.STATE ->
                 groups.computeIfAbsent(record.readIntVarint(), group -> new GroupIndex(this::use))
                         .change(WalRecords.readState(record));

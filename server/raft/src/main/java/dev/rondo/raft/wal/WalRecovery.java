@@ -140,7 +140,6 @@ final class WalRecovery {
                 while (reader.nextRecord()) {
                     apply(reader, start);
                 }
-                index.noteFrame(start + reader.offset());
             }
             end = start + reader.offset();
             if (next == WalIndex.NONE) {

@@ -4,12 +4,15 @@ import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.StoredState;
+import dev.rondo.raft.node.Checkpoint;
 import dev.rondo.raft.wal.SegmentHeader.Identity;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +52,7 @@ public final class WriteAheadLog implements GroupStore {
 
     private @Nullable Map<Integer, StoredState> stored;
     private @Nullable IOException failure;
-    private volatile Size size = new Size(0, 0);
+    private final Map<Integer, Size> sizes = new ConcurrentHashMap<>();
 
     private WriteAheadLog(
             NodeRuntime runtime,
@@ -57,15 +60,15 @@ public final class WriteAheadLog implements GroupStore {
             int segmentBytes,
             RandomGenerator random,
             WalRecovery found,
-            SegmentHeader header,
-            boolean isLogOnDisk)
+            SegmentHeader header)
             throws IOException {
         this.runtime = runtime;
         this.folder = folder;
         this.segmentBytes = segmentBytes;
         this.random = random;
         this.index = found.index();
-        this.stored = found.groups(!isLogOnDisk);
+        this.stored = found.groups(false);
+        index.groups().keySet().forEach(this::publishSize);
         this.writer = SegmentWriter.create(folder, header, segmentBytes / STEPS_PER_SEGMENT);
     }
 
@@ -79,26 +82,19 @@ public final class WriteAheadLog implements GroupStore {
      * @throws IOException if the WAL belongs to another cluster or node, has another version, or can't be used
      */
     public static WriteAheadLog open(NodeRuntime runtime, Path folder, String cluster, long node) throws IOException {
-        return open(runtime, folder, cluster, node, false, WriteRetry.NEVER);
+        return open(runtime, folder, cluster, node, WriteRetry.NEVER);
     }
 
-    /** The same. With {@code isLogOnDisk}, {@link #groups} has no commands, and the caller uses {@link #read}. */
-    public static WriteAheadLog open(
-            NodeRuntime runtime, Path folder, String cluster, long node, boolean isLogOnDisk, WriteRetry retry)
+    /** The same, with a rule for writes that find no room. */
+    public static WriteAheadLog open(NodeRuntime runtime, Path folder, String cluster, long node, WriteRetry retry)
             throws IOException {
         WalFolder files = new RetryingFolder(DiskFolder.open(folder), retry);
         int segmentBytes = runtime.limit("wal-segment-bytes", SEGMENT_BYTES, 4096);
-        return open(runtime, files, cluster, node, isLogOnDisk, segmentBytes, runtime.secureRandom());
+        return open(runtime, files, cluster, node, segmentBytes, runtime.secureRandom());
     }
 
     static WriteAheadLog open(
-            NodeRuntime runtime,
-            WalFolder folder,
-            String cluster,
-            long node,
-            boolean isLogOnDisk,
-            int segmentBytes,
-            RandomGenerator random)
+            NodeRuntime runtime, WalFolder folder, String cluster, long node, int segmentBytes, RandomGenerator random)
             throws IOException {
         WalRecovery found = WalRecovery.read(folder);
         SegmentHeader newest = found.newest();
@@ -110,7 +106,7 @@ public final class WriteAheadLog implements GroupStore {
                     + " of cluster " + cluster);
         }
         SegmentHeader next = new SegmentHeader(identity, found.end(), random.nextLong());
-        WriteAheadLog log = new WriteAheadLog(runtime, folder, segmentBytes, random, found, next, isLogOnDisk);
+        WriteAheadLog log = new WriteAheadLog(runtime, folder, segmentBytes, random, found, next);
         try {
             log.beginSegment(newest);
             log.sync();
@@ -154,8 +150,13 @@ public final class WriteAheadLog implements GroupStore {
     }
 
     @Override
-    public Size size() {
-        return size;
+    public Map<Integer, Size> sizes() {
+        return Collections.unmodifiableMap(sizes);
+    }
+
+    private void publishSize(int group) {
+        GroupIndex places = index.groups().get(group);
+        sizes.compute(group, (same, old) -> places == null ? null : new Size(places.entries(), places.bytes()));
     }
 
     /** The groups whose checkpoints would free all segments but the newest. */
@@ -187,6 +188,7 @@ public final class WriteAheadLog implements GroupStore {
             }
             for (Change each : records) {
                 append(each);
+                publishSize(each.group());
             }
             copyFromOldest(EXAMINED_FACTOR * (writer.end() - before));
             sync();
@@ -237,7 +239,6 @@ public final class WriteAheadLog implements GroupStore {
         index.apply(writer.recordPosition(), record);
         if (writer.frameSize() >= segmentBytes / FRAMES_PER_SEGMENT) {
             writer.endFrame();
-            index.noteFrame(writer.end());
         }
     }
 
@@ -256,8 +257,7 @@ public final class WriteAheadLog implements GroupStore {
         writer.sync();
         fsyncNs.add(runtime.nanoTime() - startNs);
         fsyncs.increment();
-        index.noteFrame(writer.end());
-        size = new Size(index.liveEntries(), index.liveBytes());
+
         while (index.segments().size() > 1 && index.oldest().liveBytes == 0) {
             closeOldest();
             folder.delete(Segment.fileName(index.oldest().start));

@@ -1,25 +1,35 @@
 package dev.rondo.server.bootstrap.recovery;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.raft.core.MemberId;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
+import dev.rondo.server.cluster.raft.data.GroupKeys;
+import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.SlotRange;
+import dev.rondo.server.cluster.raft.data.WholeKeyspace;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.transaction.TransactionRecovery;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.commit.DatabaseEffects;
+import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Form;
-import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotPosition;
-import dev.rondo.server.persistence.snapshot.SlotsFile;
+import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.rdb.RdbFileWriter;
-import dev.rondo.server.replication.protocol.SlotChangeCodec;
+import dev.rondo.server.scripting.ScriptCache;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
@@ -31,64 +41,80 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Rebuilds the slots of each Raft group from the newest copy that can be read. Only one group is in memory at a time.
- * So each is loaded twice: first to find the decisions on transactions, and then for the result. For one thread.
+ * Rebuilds the keys of each Raft group from the newest copy that can be read. Only one group is in memory at a time. So
+ * with several groups, each is loaded twice: first to find the decisions on transactions, and then for the result. For
+ * one thread.
  */
-final class RecoveredGroups implements RecoveredKeys {
-    /** Takes the slots of a group, which are not locked. */
-    @FunctionalInterface
-    interface Sink {
-        void accept(List<Slot> slots) throws IOException;
-    }
-
+final class RecoveredGroups {
     private final NodeRuntime runtime;
+    private final Form form;
+    private final long nowMs;
+    private final int slotsPerGroup;
+    private final CommandTable commands = loggedCommands();
+    private final Salvage salvage = new Salvage();
+    private final TransactionRecovery transactions = new TransactionRecovery(this::replay);
     private Databases databases;
     private Replayer replayer;
-    private Quarantine quarantine;
-    private final Salvage salvage = new Salvage();
-    private final CommandTable commands = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
-    private final TransactionRecovery transactions = new TransactionRecovery(this::replay);
-    private final SlotChangeCodec changes = new SlotChangeCodec(transactions::apply, AllTypes.TYPES);
-    private final long nowMs;
+
+    /** The group that is in memory. */
+    private record Loaded(int group, GroupState state, Set<Key> suspects) {}
+
+    private @Nullable Loaded loaded;
+
     private final Map<Integer, StoredGroup> chosen = new HashMap<>();
     private final BitSet missing = new BitSet();
     private final BitSet withoutQuorum = new BitSet();
     private final List<Path> unreadable = new ArrayList<>();
+    private final long[] newestVersions;
     private long keys;
-    private final long[] newestVersions = new long[SlotGroups.GROUPS];
 
-    RecoveredGroups(NodeRuntime runtime, List<StoredGroup> copies, long nowMs) throws IOException {
+    RecoveredGroups(NodeRuntime runtime, Form form, List<StoredGroup> copies, long nowMs) throws IOException {
         this.runtime = runtime;
+        this.form = form;
         this.nowMs = nowMs;
+        this.newestVersions = new long[SlotGroups.count(form)];
+        this.slotsPerGroup = KeySlot.SLOTS / newestVersions.length;
         startEmpty();
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+        for (int group = 0; group < newestVersions.length; group++) {
             choose(group, copies);
         }
+        if (chosen.isEmpty()) {
+            throw new IOException(
+                    "no folder has a checkpoint that can be read; name more folders, or restore a backup");
+        }
+    }
+
+    /** Besides changes of keys, a log can have the position in the stream of a source. */
+    private static CommandTable loggedCommands() {
+        List<CommandSpec> all = new ArrayList<>(Commands.ofData(() -> Long.MAX_VALUE));
+        all.add(CommandSpec.command("replicaof", 3).routing(Routing.ONE_NODE).runs(ReplicaOf::replay));
+        return new CommandTable(all);
     }
 
     private void startEmpty() {
-        databases = Databases.sharded(runtime, 1, AllTypes.TYPES);
-        quarantine = salvage.quarantineOf(databases);
+        databases = form == Form.SHARDED
+                ? Databases.sharded(runtime, 1, AllTypes.TYPES)
+                : new Databases(runtime, StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, AllTypes.TYPES);
         replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
+        loaded = null;
     }
 
-    /** An effect that fails costs only its keys, and those that are computed from them. */
-    private boolean replay(Slot slot, long version, long atMs, byte[][] effect) {
-        byte[][] command = DatabaseEffects.commandOf(effect);
-        int database = DatabaseEffects.databaseOf(effect);
-        CommandSpec spec = commands.named(command);
-        if (spec == null) {
-            return replayer.apply(slot, version, atMs, effect);
-        }
-        if (quarantine.blocks(database, spec, command) || !replayer.apply(slot, version, atMs, effect)) {
-            quarantine.isolate(database, spec, command, spec.fullName() + " can't be replayed", true);
-        }
-        return true;
+    private GroupState emptyState(int group) {
+        GroupKeys groupKeys = form == Form.SHARDED
+                ? new SlotRange(databases, group, () -> commands, transactions::apply)
+                : new WholeKeyspace(databases, () -> commands, new CommandStats(commands.size()), new ScriptCache());
+        return new GroupState(groupKeys, state -> {}, () -> commands, salvage.quarantineOf(databases));
+    }
+
+    private @Nullable String replay(Slot slot, long version, long atMs, byte[][] effect) {
+        return replayer.apply(slot, version, atMs, effect);
     }
 
     private void choose(int group, List<StoredGroup> all) throws IOException {
@@ -96,31 +122,30 @@ final class RecoveredGroups implements RecoveredKeys {
                 .filter(each -> each.group() == group)
                 .sorted(StoredGroup.NEWEST_FIRST)
                 .collect(Collectors.toCollection(ArrayDeque::new));
-        while (!copies.isEmpty() && !tryToLoad(copies.getFirst())) {
+        while (!copies.isEmpty() && !tryToLoad(group, copies.getFirst())) {
             copies.removeFirst();
         }
         if (copies.isEmpty()) {
-            missing.set(SlotGroups.first(group), SlotGroups.first(group + 1));
+            missing.set(group * slotsPerGroup, (group + 1) * slotsPerGroup);
             return;
         }
         chosen.put(group, copies.getFirst());
-        if (!copies.getFirst()
-                .isEveryQuorumMetBy(copies.stream()
-                        .flatMap(copy -> Stream.ofNullable(copy.member()))
-                        .toList())) {
-            withoutQuorum.set(SlotGroups.first(group), SlotGroups.first(group + 1));
+        List<MemberId> survivors = copies.stream()
+                .flatMap(copy -> Stream.ofNullable(copy.member()))
+                .toList();
+        if (!copies.getFirst().isEveryQuorumMetBy(survivors)) {
+            withoutQuorum.set(group * slotsPerGroup, (group + 1) * slotsPerGroup);
         }
-        forEachSlot(group, slot -> {
+        forEachSlot(slot -> {
             transactions.survey(slot);
             newestVersions[group] =
                     Math.max(newestVersions[group], slot.position().lastVersion());
         });
-        unload(group);
     }
 
-    private boolean tryToLoad(StoredGroup copy) throws IOException {
+    private boolean tryToLoad(int group, StoredGroup copy) throws IOException {
         try {
-            copy.load(databases, changes, nowMs);
+            load(group, copy);
             return true;
         } catch (FileFormat.UnknownVersionException | AccessDeniedException e) {
             throw e; // the file is not damaged
@@ -131,58 +156,58 @@ final class RecoveredGroups implements RecoveredKeys {
         }
     }
 
-    @Override
-    public void appendTo(RdbFileWriter file) throws IOException {
-        for (int group = 0; group < SlotGroups.GROUPS; group++) {
-            recover(group, slots -> SlotsFile.appendKeys(slots, file));
+    /** @param copy null if no folder has the group */
+    private Loaded load(int group, @Nullable StoredGroup copy) throws IOException {
+        if (loaded != null) {
+            loaded.state.clear(false);
+        }
+        GroupState state = emptyState(group);
+        loaded = new Loaded(
+                group, state, copy == null ? state.recover(null, List.of(), nowMs) : copy.loadInto(state, nowMs));
+        return loaded;
+    }
+
+    /** Adds the keys of all groups to a file. */
+    void appendTo(RdbFileWriter file) throws IOException {
+        for (int group = 0; group < newestVersions.length; group++) {
+            recover(group).appendTo(file);
         }
     }
 
-    @Override
-    public void writeCheckpoint(int group, Path file) throws IOException {
-        recover(group, slots -> SlotsFile.write(slots, file));
+    void writeCheckpoint(int group, Path file) throws IOException {
+        recover(group).write(file);
     }
 
-    /** Passes the final state of a group to the sink. Must be called once for each group. */
-    void recover(int group, Sink sink) throws IOException {
-        StoredGroup copy = chosen.get(group);
-        if (copy != null) {
-            copy.load(databases, changes, nowMs);
-            forEachSlot(group, slot -> transactions.settle(slot, nowMs));
+    /** Returns the final state of a group. Must be called once for each group. */
+    private GroupState.Cut recover(int group) throws IOException {
+        Loaded present = loaded != null && loaded.group == group ? loaded : load(group, chosen.get(group));
+        if (chosen.containsKey(group)) {
+            forEachSlot(slot -> transactions.settle(slot, nowMs));
+            salvage.suspect(databases, present.suspects);
             salvage.release(databases);
-            forEachSlot(group, slot -> keys += slot.size());
+            forEachSlot(slot -> keys += slot.size());
         }
-        sink.accept(SlotGroups.slots(databases.get(0), group));
-        unload(group);
+        return requireNonNull(present.state.cut());
     }
 
-    private void unload(int group) {
-        forEachSlot(group, slot -> {
-            slot.clear();
-            slot.reset(0, 0);
-        });
-    }
-
-    private void forEachSlot(int group, Consumer<Slot> action) {
-        for (Slot slot : SlotGroups.slots(databases.get(0), group)) {
-            slot.lock();
-            try {
-                action.accept(slot);
-            } finally {
-                slot.unlock();
-            }
+    private void forEachSlot(Consumer<Slot> action) {
+        for (Keyspace keyspace : databases.existing()) {
+            requireNonNull(loaded)
+                    .state
+                    .keys()
+                    .slotsOf(keyspace)
+                    .forEach(slot -> slot.locked(() -> action.accept(slot)));
         }
     }
 
     /** The numbers of keys and transactions cover the groups that were {@linkplain #recover recovered} so far. */
-    @Override
-    public RecoveryReport report() {
+    RecoveryReport report() {
         long completeUntil = withoutQuorum.stream()
-                .mapToLong(slot -> newestVersions[SlotGroups.of(slot)])
+                .mapToLong(slot -> newestVersions[slot / slotsPerGroup])
                 .min()
                 .orElse(0);
         return new RecoveryReport(
-                Form.SHARDED,
+                form,
                 keys,
                 SlotPosition.timeOf(Arrays.stream(newestVersions).max().orElse(0)),
                 SlotPosition.timeOf(completeUntil),
@@ -192,6 +217,6 @@ final class RecoveredGroups implements RecoveredKeys {
                 salvage.findings(),
                 transactions.completed(),
                 transactions.undecidedSlots(),
-                false);
+                databases.isInFullSync());
     }
 }

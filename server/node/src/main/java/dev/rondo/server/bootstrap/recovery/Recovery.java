@@ -35,7 +35,7 @@ public final class Recovery {
     private final NodeRuntime runtime;
     private final List<SurvivingFolder> folders = new ArrayList<>();
     private final Form form;
-    private final RecoveredKeys groups;
+    private final RecoveredGroups groups;
 
     /**
      * Reads the folders through.
@@ -54,9 +54,7 @@ public final class Recovery {
         this.form = folders.get(0).form();
         List<StoredGroup> copies =
                 folders.stream().flatMap(each -> each.raft().groups().stream()).toList();
-        this.groups = form == Form.SHARDED
-                ? new RecoveredGroups(runtime, copies, nowMs)
-                : new RecoveredDatabases(runtime, copies);
+        this.groups = new RecoveredGroups(runtime, form, copies, nowMs);
     }
 
     /** A sentence for each folder with a WAL that could be read only in part. */

@@ -35,7 +35,7 @@ final class Salvage {
 
     /** Begins a replay into empty databases. */
     Quarantine quarantineOf(Databases databases) {
-        own.clear();
+
         return new Quarantine(
                 databases,
                 MAX_KEPT_BYTES,

@@ -12,6 +12,7 @@ import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.node.RaftThread;
 import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.cluster.raft.data.GroupData;
 import dev.rondo.server.cluster.raft.group.GroupPlacement;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.HashedPlan;
@@ -61,10 +62,9 @@ final class GroupHost implements AutoCloseable {
      *
      * @param needed the members that must not leave
      * @param caughtUp those that could lead at once; see {@link RaftGroup#hasCaughtUp}
-     * @param lagging the number of voters that are not in sync
+     *
      */
-    private record Roster(
-            LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp, int lagging) {}
+    private record Roster(LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp) {}
 
     private final String cluster;
     private final WriteAheadLog store;
@@ -139,8 +139,7 @@ final class GroupHost implements AutoCloseable {
             throws IOException {
         DiskBudget disk =
                 new DiskBudget(folder, () -> Folders.freeBytes(folder.path()), runtime::nanoTime, runtime::pause);
-        WriteAheadLog store = WriteAheadLog.open(
-                runtime, folder.wal(), cluster, number, data.options().isLogOnDisk(), disk);
+        WriteAheadLog store = WriteAheadLog.open(runtime, folder.wal(), cluster, number, disk);
         try {
             MemberIdFile identities = new MemberIdFile(folder.departures(), store.self(), store.isEmpty());
             return new GroupHost(runtime, cluster, store, disk, identities, network, data, electionTimeout, served);
@@ -225,8 +224,8 @@ final class GroupHost implements AutoCloseable {
         text.field("raft_leaderships_blocked", node.blockedLeaderships());
         text.field("raft_refused_log_full", served.refusals());
         text.field("raft_refused_disk_full", served.diskRefusals());
-        text.field("raft_checkpoints_written", data.writtenCheckpoints());
-        text.field("raft_checkpoints_failed", data.failedCheckpoints());
+        text.field("raft_checkpoints_written", data.checkpoints().written());
+        text.field("raft_checkpoints_failed", data.checkpoints().failures());
         data.describe(text);
         stats.describe(text);
     }
@@ -236,7 +235,10 @@ final class GroupHost implements AutoCloseable {
         stats.addTo(metrics);
         data.addTo(metrics);
         metrics.counter("rondo_raft_refused_disk_full_total", "Requests refused for full disks", served.diskRefusals());
-        metrics.counter("rondo_raft_checkpoints_written_total", "Checkpoints of this node", data.writtenCheckpoints());
+        metrics.counter(
+                "rondo_raft_checkpoints_written_total",
+                "Checkpoints of this node",
+                data.checkpoints().written());
         metrics.counter(
                 "rondo_raft_leaderships_blocked_total",
                 "Times that a majority got the heartbeats of this leader, but not its entries",
@@ -244,7 +246,7 @@ final class GroupHost implements AutoCloseable {
         metrics.counter(
                 "rondo_raft_checkpoints_failed_total",
                 "Checkpoints that ended with an error",
-                data.failedCheckpoints());
+                data.checkpoints().failures());
         metrics.times(
                 "rondo_raft_fsync_duration_seconds",
                 "Time until the disk has confirmed writes of the Raft log",
@@ -252,15 +254,9 @@ final class GroupHost implements AutoCloseable {
     }
 
     /** The number of other nodes that have a group's committed changes, or will get them. */
-    int replicas(int group) {
+    private int replicas(int group) {
         Roster known = rosters.get(group);
         return known == null ? HashedPlan.VOTERS - 1 : known.members.voters().size() - 1;
-    }
-
-    /** Those of the {@link #replicas} that count for min-replicas-to-write. */
-    int inSyncReplicas(int group) {
-        Roster known = rosters.get(group);
-        return replicas(group) - (known != null && known.term == served.of(group) ? known.lagging : 0);
     }
 
     // ---- regular work ----
@@ -349,7 +345,7 @@ final class GroupHost implements AutoCloseable {
         writer.execute(() -> {
             isMeasuring.set(false);
             if (disk.measure(dataBytes.getAsLong())) {
-                store.groupsInOldSegments().forEach(group -> data.checkpoint(node, group));
+                store.groupsInOldSegments().forEach(group -> data.checkpoints().begin(node, group));
             }
         });
     }
@@ -365,7 +361,7 @@ final class GroupHost implements AutoCloseable {
 
     /** Whether the disk is full or refuses checkpoints. Then this node passes its leaderships on, and gets none. */
     boolean isDiskFailing() {
-        return disk.isFull() || data.isDiskFailing();
+        return disk.isFull() || data.checkpoints().isDiskFailing();
     }
 
     /** The groups of this node, about a second ago. */
@@ -477,10 +473,8 @@ final class GroupHost implements AutoCloseable {
             List<MemberId> needed = raft.neededMembers();
             List<MemberId> caughtUp = needed.stream().filter(raft::hasCaughtUp).toList();
             placement.next(raft.self(), raft.members(), caughtUp).ifPresent(change -> make(group, change, raft));
-            int lagging = (int) raft.followers().stream()
-                    .filter(each -> each.isVoter() && !each.isInSync())
-                    .count();
-            rosters.set(group, new Roster(term, raft.members(), raft.neededMembers(), caughtUp, lagging));
+
+            rosters.set(group, new Roster(term, raft.members(), raft.neededMembers(), caughtUp));
             return true;
         });
     }

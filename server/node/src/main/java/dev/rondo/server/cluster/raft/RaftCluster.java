@@ -18,6 +18,8 @@ import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
+import dev.rondo.server.cluster.raft.data.GroupData;
+import dev.rondo.server.cluster.raft.data.GroupParts;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
@@ -28,8 +30,10 @@ import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
@@ -39,6 +43,7 @@ import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.persistence.snapshot.CheckpointFile;
 import dev.rondo.server.persistence.snapshot.LoadException;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import dev.rondo.server.transport.Purpose;
@@ -63,6 +68,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,11 +91,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
     /** Clients are not sent to a leader that was silent for longer. */
     static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
-    /** Clients must wait before further writes while more bytes than this wait for a majority. */
-    private static final long MAX_WAITING_BYTES = 64L << 20;
-
-    /** How much more may wait while full disks stop writes anyway. Clients then get an error instead of waiting. */
-    private static final int TIMES_WITHOUT_DISK = 2;
 
     /** The disk of an idle node is measured, and any disk is reported, once in so many ticks. */
     private static final int DISK_TICKS = 5;
@@ -116,6 +117,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ServedGroups served = new ServedGroups();
     private final LeaderWaitTimeout leaderWaitTimeout;
     private final LeaderlessSlots leaderless;
+    private final RaftForm raftForm;
     private final GroupData data;
     private final @Nullable ReplicatedGroup replicated; // null in a sharded cluster
     private final CheckpointTransfers transfers;
@@ -130,7 +132,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private final ExecutorService files;
     private final ExecutorService lookups;
     private final ScheduledExecutorService timer;
-    private final Consumer<Boolean> holdBack;
+
     /** The members that the nodes of the bus agree on. */
     private volatile List<Member> agreed = List.of();
     /** All members that were ever agreed on, each as it was the last time. */
@@ -155,7 +157,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     private List<Member> shownMembers = List.of();
     private List<List<NodeId>> shownGroups = List.of();
     private boolean hasFounded;
-    private boolean holdsBack;
 
     /**
      * Opens what the node has on disk.
@@ -163,22 +164,23 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      * @param folder the node's data folder
      * @param seeds the bus addresses that this node was told to join
      * @param firstKeys writes the data of the single server that this node was; null if it has none
-     * @param holdBack called with true when too many writes wait for a majority, and with false when there is room
-     *     again
+     * @param commands need not be complete before {@link #resume}
      * @param stop stops the node with a sentence for the user
      */
     public RaftCluster(
             ClusterService service,
             Databases databases,
             Form form,
-            Function<GroupParts, GroupData> newData,
+            Function<GroupParts, RaftForm> newForm,
             ClusterClock clock,
             Duration electionTimeout,
             Path folder,
             List<String> seeds,
             Supplier<PlacementSettings> settings,
             RaftFolder.@Nullable CheckpointSource firstKeys,
-            Consumer<Boolean> holdBack,
+            Supplier<CommandTable> commands,
+            PauseGate pauseGate,
+            Watchdog watchdog,
             Consumer<String> stop)
             throws IOException {
         this.runtime = service.runtime();
@@ -192,7 +194,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 runtime,
                 log,
                 "messages ignored of nodes that belong to another Raft cluster; stop them, or give them an empty folder");
-        this.holdBack = holdBack;
+
         this.electionTimeout = electionTimeout;
         this.service = service;
         this.peerTable = new PeerTable(service.self().id(), SlotGroups.count(form), runtime::nanoTime);
@@ -213,9 +215,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         this.replicated = form == Form.REPLICATED
                 ? new ReplicatedGroup(runtime, service.self(), peerTable, served, met, this::passOn, this::isRepairing)
                 : null;
-        this.data = newData.apply(new GroupParts(
+        this.raftForm = newForm.apply(new GroupParts(
                 runtime,
                 databases,
+                commands,
                 served,
                 checkpoints,
                 transfers,
@@ -224,8 +227,10 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 clock,
                 loader,
                 replayer,
-                this::replicas,
-                new SlotEvents()));
+                pauseGate,
+                watchdog,
+                new GroupEvents()));
+        this.data = raftForm.data();
         if (file.cluster() != null) {
             host = open(file.cluster());
         }
@@ -253,8 +258,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return replicated;
     }
 
-    public GroupData data() {
-        return data;
+    public RaftForm form() {
+        return raftForm;
     }
 
     /** Adds the threads of the groups to the watchdog. Call this after {@link #start}. */
@@ -377,7 +382,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /** Decides when the clients' replies may leave. */
     public CommitMode commitMode() {
-        return data.commitMode();
+        return data.commits();
     }
 
     /** The beginning of the cluster's id; 0 while this node belongs to no cluster. */
@@ -386,7 +391,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     }
 
     public @Nullable CommonCut commonCut() {
-        return data.commonCut();
+        return raftForm.commonCut();
     }
 
     /**
@@ -470,7 +475,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         clock.tick();
         NodeStatus.Builder message = own.toMessage(clock.reading()).toBuilder();
         if (replicated != null) {
-            message.setReplica(replicated.report(data.offset()));
+            message.setReplica(replicated.report(data.log(0).offset()));
         }
         NodeStatus status = message.setPlacement(plans.status()
                         .setBringsData(running == null && founding.bringsData())
@@ -505,11 +510,11 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
             service.transport().takeDisconnected(Purpose.CONTROL).forEach(running::disconnectedFrom);
             plans.tick();
             running.tick(peerTable, plans);
+            raftForm.tick();
             transfers.tick();
             watchDisks(running);
         }
         publishTable();
-        limitWaitingBytes();
     }
 
     private void watchDisks(GroupHost running) {
@@ -531,14 +536,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     @Override
     public Map<NodeId, DiskReport> disks() {
         return disks.reports();
-    }
-
-    private void limitWaitingBytes() {
-        long bytes = served.waitingBytes() / (served.lacksDisk() ? TIMES_WITHOUT_DISK : 1);
-        if (bytes > MAX_WAITING_BYTES && !holdsBack || bytes < MAX_WAITING_BYTES / 2 && holdsBack) {
-            holdsBack = !holdsBack;
-            holdBack.accept(holdsBack);
-        }
     }
 
     private void join() {
@@ -570,7 +567,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     /** Checks a checkpoint before another node gets it. Stops this node if it is damaged: a restart would fail too. */
     private boolean isSound(Path checkpoint) {
         try {
-            data.check(checkpoint);
+            CheckpointFile.check(checkpoint);
             return true;
         } catch (LoadException e) {
             fail(CheckpointFolder.damaged(checkpoint, e));
@@ -620,7 +617,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
     // ---- messages ----
 
     private void send(NodeId to, PeerSender.Kind kind, byte[] body) {
-        send(to, kind, body.length, body.length > Packet.LARGE_BYTES, () -> ByteBuffer.wrap(body));
+        send(to, kind, body.length, body.length > Packet.LARGE_BYTES, () -> new ByteBuffer[] {ByteBuffer.wrap(body)});
     }
 
     /**
@@ -628,7 +625,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
      *
      * @param sizeBytes about the size of the body
      */
-    private void send(NodeId to, PeerSender.Kind kind, long sizeBytes, boolean isBulk, Supplier<ByteBuffer> body) {
+    private void send(NodeId to, PeerSender.Kind kind, long sizeBytes, boolean isBulk, Supplier<ByteBuffer[]> body) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES)
                 .put((byte) kind.ordinal())
                 .putLong(clusterMark)
@@ -714,7 +711,8 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
                 }
                 case CHECKPOINT_REQUEST -> transfers.requested(from, body.get());
                 case CHECKPOINT_PART -> transfers.received(from, body.get());
-                case TRANSACTION, REPAIR -> data.received(from, body.get());
+                case TRANSACTION -> raftForm.received(from, body.get());
+                case REPAIR -> data.repairRequested(from, body.get());
                 case DISK -> disks.heard(from, DiskReport.read(message));
                 case RETIRING -> peerTable.retires(PeerTable.number(from));
             }
@@ -823,11 +821,6 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         return members;
     }
 
-    private int replicas(int ofGroup) {
-        GroupHost running = host;
-        return running == null ? 0 : running.inSyncReplicas(ofGroup);
-    }
-
     private void announceSoon() {
         if (!isAnnouncementDue.getAndSet(true)) {
             try {
@@ -838,7 +831,12 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
     }
 
-    private final class SlotEvents implements SlotStateMachine.Listener {
+    private final class GroupEvents implements GroupParts.Listener {
+        @Override
+        public void leads() {
+            clock.leads();
+        }
+
         @Override
         public void leaderChanged() {
             announceSoon();
@@ -900,14 +898,26 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         }
         running.markLeaving();
         if (replicated == null) {
+            awaitRepairs();
             passOn();
         } else {
             replicated.handOver();
         }
     }
 
+    /** Waits while the other members of a group need keys that only this node has. They would quarantine these keys. */
+    private void awaitRepairs() {
+        long endNs = runtime.nanoTime() + ReplicatedGroup.MAX_REPAIR_NS;
+        while (runtime.nanoTime() - endNs < 0
+                && IntStream.range(0, peerTable.groupCount())
+                        .anyMatch(group -> data.isRepairing(group)
+                                && peerTable.ready(group, FRESH_NS).isEmpty())) {
+            runtime.pause(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
+        }
+    }
+
     private boolean isRepairing() {
-        return data.isRepairing();
+        return data.isRepairing(0);
     }
 
     private void passOn() {
@@ -936,7 +946,7 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
         if (running != null) {
             running.close();
         }
-        data.close();
+        raftForm.close();
         files.shutdown();
         lookups.shutdown();
         loader.shutdown();

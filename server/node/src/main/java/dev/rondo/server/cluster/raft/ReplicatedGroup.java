@@ -41,7 +41,7 @@ final class ReplicatedGroup implements Group {
     private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** How long a switch waits for the repair of a successor, while clients are still served. */
-    private static final long MAX_REPAIR_NS = TimeUnit.SECONDS.toNanos(15);
+    static final long MAX_REPAIR_NS = TimeUnit.SECONDS.toNanos(15);
 
     /** The same after the drain, for the last writes. */
     private static final long MAX_LAST_REPAIR_NS = TimeUnit.SECONDS.toNanos(2);

@@ -6,19 +6,17 @@ import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Position;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.node.Records;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.data.GroupState;
 import dev.rondo.server.file.FileFormat;
-import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.snapshot.SlotsFile;
-import dev.rondo.server.replication.protocol.SlotChangeCodec;
+import dev.rondo.server.keyspace.Key;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,34 +58,22 @@ public record StoredGroup(int group, @Nullable MemberId member, StoredState stat
     }
 
     /**
-     * Fills the empty slots of the group. Applies the whole log: a follower can't know which of its last entries were
+     * Replaces a state by this one. Applies the whole log: a follower can't know which of its last entries were
      * acknowledged.
+     *
+     * @return see {@link GroupState#recover}
      */
-    public void load(Databases databases, SlotChangeCodec changes, long nowMs) throws IOException {
-        Keyspace keyspace = databases.get(0);
-        if (state.snapshot().index() > 0) {
+    public Set<Key> loadInto(GroupState target, long nowMs) throws IOException {
+        boolean hasCheckpoint = state.snapshot().index() > 0;
+        if (hasCheckpoint) {
             FileFormat.RAFT_CHECKPOINT.checkVersion(checkpoint);
-            SlotsFile.read(checkpoint, databases, SlotGroups.slots(keyspace, group), nowMs);
         }
-        for (byte[] change : records()) {
-            Slot slot = keyspace.slot(SlotChangeCodec.slotOf(change));
-            slot.lock();
-            try {
-                changes.apply(slot, change);
-            } finally {
-                slot.unlock();
-            }
-        }
-    }
-
-    /** All records after the checkpoint, committed or not. */
-    public Iterable<byte[]> records() {
-        List<byte[]> commands = new ArrayList<>();
+        List<ByteBuffer> commands = new ArrayList<>();
         for (Entry entry : state.entries()) {
             if (entry.content() instanceof Entry.Command command) {
                 commands.add(command.bytes());
             }
         }
-        return Records.of(commands);
+        return target.recover(hasCheckpoint ? checkpoint : null, Records.of(commands), nowMs);
     }
 }

@@ -2,6 +2,7 @@ package dev.rondo.server.cluster.raft;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.server.cluster.raft.data.GroupData;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.transaction.Groups;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Connects the transactions over several slots with the groups of this node, and with the leaders of the others. */
 final class TransactionGroups implements Groups {
     private final ServedGroups served;
+    private final GroupData data;
     private final NodeId self;
     private final IntFunction<@Nullable NodeId> leaders;
     private final BiConsumer<NodeId, byte[]> network;
@@ -22,10 +24,12 @@ final class TransactionGroups implements Groups {
      */
     TransactionGroups(
             ServedGroups served,
+            GroupData data,
             NodeId self,
             IntFunction<@Nullable NodeId> leaders,
             BiConsumer<NodeId, byte[]> network) {
         this.served = served;
+        this.data = data;
         this.self = self;
         this.leaders = leaders;
         this.network = network;
@@ -55,10 +59,7 @@ final class TransactionGroups implements Groups {
 
     @Override
     public void diverged(int group) {
-        LeaderTerm term = served.of(group);
-        if (term != null) {
-            term.diverged();
-        }
+        data.log(group).invalidate("a step of a transaction has failed halfway");
     }
 
     @Override

@@ -34,17 +34,21 @@ public final class MetadataEffects implements EffectApplier {
         return new byte[][] {NOTE, Ascii.bytes(name)};
     }
 
+    public static boolean isMetadata(byte[][] command) {
+        return Arrays.equals(command[0], NOTE);
+    }
+
     /** The name of the note that an effect removes; null for all other effects. */
     static @Nullable String removedNote(byte[][] command) {
-        return command.length == 2 && Arrays.equals(command[0], NOTE) ? Ascii.string(command[1]) : null;
+        return command.length == 2 && isMetadata(command) ? Ascii.string(command[1]) : null;
     }
 
     @Override
-    public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
-        if (!Arrays.equals(command[0], NOTE)) {
+    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command) {
+        if (!isMetadata(command)) {
             return commands.apply(slot, version, nowMs, command);
         }
         slot.setMetadata(Ascii.string(command[1]), command.length > 2 ? command[2] : null);
-        return true;
+        return null;
     }
 }

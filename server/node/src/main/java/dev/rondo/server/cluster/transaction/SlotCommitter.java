@@ -11,7 +11,6 @@ import dev.rondo.server.replication.protocol.EffectApplier;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
@@ -43,7 +42,8 @@ final class SlotCommitter {
         this.groups = groups;
         this.wallClockMs = wallClockMs;
         this.thread = thread;
-        this.ledger = Objects.requireNonNull(commits.newLedger(this::progressed), "replies must wait for commits");
+        this.ledger = new CommitLedger(commits);
+        commits.whenProgressed(this::progressed);
     }
 
     /** As the other method, for a single command. */
@@ -57,7 +57,7 @@ final class SlotCommitter {
         long version = slot.position().nextVersion(nowMs);
         try {
             for (byte[][] command : commands) {
-                if (!effects.apply(slot, version, nowMs, command)) {
+                if (effects.apply(slot, version, nowMs, command) != null) {
                     throw new IllegalStateException("slot " + slot.index() + ": " + DatabaseEffects.nameOf(command)
                             + " of a transaction fails");
                 }

@@ -1,7 +1,5 @@
 package dev.rondo.server.cluster.transaction;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.node.CommonCut;
@@ -51,7 +49,7 @@ final class TransactionBarrier implements CommonCut {
             Executor thread) {
         this.runtime = runtime;
         this.groups = groups;
-        this.ledger = requireNonNull(commits.newLedger(() -> {}));
+        this.ledger = new CommitLedger(commits);
         this.coordinator = coordinator;
         this.participant = participant;
         this.nanoTime = nanoTime;

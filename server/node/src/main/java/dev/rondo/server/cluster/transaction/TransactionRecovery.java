@@ -39,7 +39,7 @@ public final class TransactionRecovery {
     }
 
     /** Applies an effect from a log, and remembers the decision that it removes. */
-    public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
+    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command) {
         String removed = MetadataEffects.removedNote(command);
         if (removed != null) {
             remember(removed, slot.metadata().get(removed));
@@ -83,7 +83,7 @@ public final class TransactionRecovery {
     private void complete(Slot slot, Decided transaction, long nowMs) {
         long version = slot.position().nextVersion(nowMs);
         for (byte[][] command : transaction.effects.commands()) {
-            if (!applier.apply(slot, version, nowMs, command)) {
+            if (applier.apply(slot, version, nowMs, command) != null) {
                 throw new IllegalStateException(
                         "slot " + slot.index() + ": " + DatabaseEffects.nameOf(command) + " of a transaction fails");
             }

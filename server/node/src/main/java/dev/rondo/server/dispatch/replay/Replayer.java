@@ -9,12 +9,10 @@ import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Applies the effects of a primary to a slot of a sharded cluster. Thread-safe. */
 public final class Replayer {
-    private static final Logger log = LoggerFactory.getLogger(Replayer.class);
 
     /** What each thread has for itself. */
     private record Tools(EffectRunner runner, CommandTable commands) {}
@@ -31,13 +29,13 @@ public final class Replayer {
      *
      * @param version version for the keys that the command writes
      * @param nowMs time at which the primary ran the command
-     * @return false if the command failed, for example because the replica does not have the key yet
+     * @return the error if the command has failed, for example because the replica does not have the key yet
      */
-    public boolean apply(Slot slot, long version, long nowMs, byte[][] effect) {
+    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] effect) {
         int database = DatabaseEffects.databaseOf(effect);
         if (DatabaseEffects.isFlush(effect)) {
             SelectiveRemoval.flush(slot, database, version, false);
-            return true;
+            return null;
         }
         byte[][] command = DatabaseEffects.commandOf(effect);
         Tools own = tools.get();
@@ -45,11 +43,6 @@ public final class Replayer {
         if (spec == null) {
             throw new IllegalArgumentException("unknown effect " + Ascii.string(command[0]));
         }
-        String error = own.runner.runInSlot(slot, database, version, nowMs, spec, command);
-        if (error == null) {
-            return true;
-        }
-        log.debug("Slot {}: effect {} fails: {}", slot.index(), spec.fullName(), error);
-        return false;
+        return own.runner.runInSlot(slot, database, version, nowMs, spec, command);
     }
 }

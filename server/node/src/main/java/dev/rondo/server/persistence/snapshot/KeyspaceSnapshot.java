@@ -13,10 +13,13 @@ import dev.rondo.server.rdb.RdbFileWriter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -87,12 +90,34 @@ final class KeyspaceSnapshot {
         return snapshot;
     }
 
-    /** Takes the snapshot of one or more locked slots of a keyspace, with the versions of the keys. */
-    static KeyspaceSnapshot ofLocked(List<Slot> locked) {
-        KeyspaceSnapshot snapshot =
-                new KeyspaceSnapshot(true, Dialect.RONDO, locked.get(0).memory());
-        snapshot.add(locked);
-        return snapshot;
+    /**
+     * Takes the snapshot of a range of slots in all databases. Returns null if a script has changed one of them and has
+     * not ended, or if {@code moment} returns false.
+     *
+     * @param endSlot the first slot after the range
+     * @param moment runs with these slots locked; must not block
+     */
+    static @Nullable KeyspaceSnapshot ofRange(
+            Databases databases, int firstSlot, int endSlot, boolean hasVersions, BooleanSupplier moment) {
+        AtomicReference<@Nullable KeyspaceSnapshot> taken = new AtomicReference<>();
+        databases.withAll(all -> {
+            SlotLocks locks = new SlotLocks();
+            all.forEach(each -> locks.addRange(each, firstSlot, endSlot));
+            locks.lock();
+            try {
+                if (locks.all().stream().noneMatch(Slot::isHalfDone) && moment.getAsBoolean()) {
+                    KeyspaceSnapshot snapshot = new KeyspaceSnapshot(hasVersions, Dialect.RONDO, databases.memory());
+                    taken.set(snapshot);
+                    all.forEach(each -> snapshot.add(each.slots().subList(firstSlot, endSlot)));
+                }
+            } catch (RuntimeException | Error e) {
+                Optional.ofNullable(taken.get()).ifPresent(KeyspaceSnapshot::drop);
+                throw e;
+            } finally {
+                locks.unlock();
+            }
+        });
+        return taken.get();
     }
 
     /** Adds each database that has keys in some slots of one keyspace. */

@@ -1,18 +1,16 @@
 package dev.rondo.server.replication.primary;
 
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.CommitStats;
-import dev.rondo.server.commit.Effects;
-import dev.rondo.server.commit.ReplicaCondition;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.stream.PeerStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The commit modes of a cluster. The rules choose the mode, and may change it from one write to the next:
@@ -77,9 +75,25 @@ public final class ReplicaCommitMode implements CommitMode {
     }
 
     @Override
-    public CommitLedger newLedger(Runnable progress) {
-        loops.add(progress);
-        return new Ledger();
+    public void whenProgressed(Runnable action) {
+        loops.add(action);
+    }
+
+    @Override
+    public CommitPath path(Consumer<PendingCommit> pending) {
+        return (effects, nowMs) -> {
+            Slot slot = effects.slot();
+            if (rules.waitsForReplicas()) {
+                InSyncReplicas.SlotSubscription[] followedBy = inSyncReplicas.confirming(slot.index());
+                async.commit(effects, nowMs);
+                pending.accept(new Write(slot, followedBy));
+            } else {
+                async.commit(effects, nowMs);
+            }
+            if (!rules.requiresConfirmation()) {
+                slot.position().acknowledgeAll();
+            }
+        };
     }
 
     /** Called when a peer has acknowledged records. */
@@ -89,226 +103,111 @@ public final class ReplicaCommitMode implements CommitMode {
         }
     }
 
-    /** Commits in their order. Arrays instead of objects, so that a write makes no garbage. */
-    private static final class Noted implements CommitLedger.PendingCommits {
-        Slot[] slots = {};
-        InSyncReplicas.SlotSubscription[][] followers = {};
-        long[] sequences = {};
-        long[] versions = {};
-        int[] writeGenerations = {};
-        int size;
-
-        Noted(int capacity) {
-            resize(capacity);
-        }
-
-        private void resize(int capacity) {
-            slots = Arrays.copyOf(slots, capacity);
-            followers = Arrays.copyOf(followers, capacity);
-            sequences = Arrays.copyOf(sequences, capacity);
-            versions = Arrays.copyOf(versions, capacity);
-            writeGenerations = Arrays.copyOf(writeGenerations, capacity); // last, in case the memory runs out
-        }
-
-        void add(
-                Slot slot,
-                InSyncReplicas.SlotSubscription[] followedBy,
-                long sequence,
-                long version,
-                int writeGeneration) {
-            if (size == writeGenerations.length) {
-                resize(2 * size);
-            }
-            slots[size] = slot;
-            followers[size] = followedBy;
-            sequences[size] = sequence;
-            versions[size] = version;
-            writeGenerations[size++] = writeGeneration;
-        }
-
-        void addAll(Noted other, int from) {
-            for (int i = from; i < other.size; i++) {
-                add(
-                        other.slots[i],
-                        other.followers[i],
-                        other.sequences[i],
-                        other.versions[i],
-                        other.writeGenerations[i]);
-            }
-        }
-    }
-
-    private final class Ledger implements CommitLedger {
-        private final Noted noted = new Noted(64);
-
-        @Override
-        public void commit(Effects effects, long nowMs) {
-            Slot slot = effects.slot();
-            if (rules.waitsForReplicas()) {
-                InSyncReplicas.SlotSubscription[] followedBy = inSyncReplicas.confirming(slot.index());
-                async.commit(effects, nowMs);
-                noted.add(
-                        slot,
-                        followedBy,
-                        slot.position().sequence(),
-                        slot.position().lastVersion(),
-                        inSyncReplicas.writeGeneration(slot.index()));
-            } else {
-                async.commit(effects, nowMs);
-            }
-            if (!rules.requiresConfirmation()) {
-                slot.position().acknowledgeAll();
-            }
-        }
-
-        @Override
-        public int size() {
-            return noted.size;
-        }
-
-        @Override
-        public void truncate(int newSize) {
-            Arrays.fill(noted.slots, newSize, noted.size, null);
-            Arrays.fill(noted.followers, newSize, noted.size, null);
-            noted.size = newSize;
-        }
-
-        @Override
-        public Noted handOver(int kept) {
-            Noted rest = new Noted(noted.size - kept);
-            rest.addAll(noted, kept);
-            truncate(kept);
-            return rest;
-        }
-
-        @Override
-        public void adopt(PendingCommits commits) {
-            noted.addAll((Noted) commits, 0);
-        }
-
-        @Override
-        public ReplicaCondition take() {
-            return new Batch(handOver(0));
-        }
+    private enum State {
+        WAITING,
+        /** Every replica has the write. */
+        CONFIRMED,
+        /** The slot has no replica, and the rules allow writes without one. */
+        UNREPLICATED,
+        /** Another node serves the slot, and may not have the write. */
+        LOST
     }
 
     /**
-     * Commits that were made together. They wait until each of their streams has acknowledged everything up to a
-     * recorded end. If a subscription of a commit has ended meanwhile, the present replicas of the slot decide about
-     * the commit.
+     * A write that waits until the stream of each subscription has acknowledged it. If a subscription has ended
+     * meanwhile, the present replicas of the slot decide.
      */
-    private final class Batch implements ReplicaCondition {
-        private final Slot[] slots;
-        private final InSyncReplicas.SlotSubscription[][] followers;
-        private final Noted commits;
-        private final State[] states;
-        private PeerStream[] streams = new PeerStream[2];
-        private long[] ends = new long[2];
-        private int streamCount;
+    private final class Write implements PendingCommit {
+        private final Slot slot;
+        private final long sequence;
+        private final long version;
+        private final int writeGeneration;
+        private InSyncReplicas.SlotSubscription[] followers;
+        private long[] ends = {}; // of the stream of each follower
+        private State state = State.WAITING;
 
-        Batch(Noted commits) {
-            this.commits = commits;
-            this.slots = commits.slots;
-            this.followers = commits.followers;
-            states = new State[slots.length];
-            Arrays.fill(states, State.WAITING);
-            for (InSyncReplicas.SlotSubscription[] each : followers) {
-                awaitAll(each);
-            }
-            for (int i = 0; i < streamCount; i++) {
-                ends[i] = streams[i].end();
-                streams[i].hurry();
-            }
-        }
-
-        /** Adds the streams of the subscriptions to those that must be acknowledged. */
-        private void awaitAll(InSyncReplicas.SlotSubscription[] each) {
-            for (InSyncReplicas.SlotSubscription subscription : each) {
-                if (!subscription.isSyncing) {
-                    indexOf(subscription.stream);
-                }
-            }
-        }
-
-        private int indexOf(PeerStream stream) {
-            for (int i = 0; i < streamCount; i++) {
-                if (streams[i] == stream) {
-                    return i;
-                }
-            }
-            if (streamCount == streams.length) {
-                streams = Arrays.copyOf(streams, 2 * streamCount);
-                ends = Arrays.copyOf(ends, 2 * streamCount);
-            }
-            streams[streamCount] = stream;
-            return streamCount++;
+        /** Called under the slot's lock, after the write. */
+        Write(Slot slot, InSyncReplicas.SlotSubscription[] followers) {
+            this.slot = slot;
+            this.sequence = slot.position().sequence();
+            this.version = slot.position().lastVersion();
+            this.writeGeneration = inSyncReplicas.writeGeneration(slot.index());
+            this.followers = followers;
         }
 
         @Override
-        public CommitMode mode() {
-            return ReplicaCommitMode.this;
-        }
-
-        @Override
-        public State state(int commit) {
-            return states[commit];
-        }
-
-        @Override
-        public boolean decide() {
-            return isAcknowledged() && decideAll(false);
-        }
-
-        @Override
-        public boolean reconsider() {
-            return isAcknowledged() && (decideAll(true) || isAcknowledged() && decideAll(true));
-        }
-
-        @Override
-        public boolean decideEach() {
-            return decideAll(true);
-        }
-
-        /** Whether all open streams have acknowledged everything up to their recorded ends. */
-        private boolean isAcknowledged() {
-            for (int i = 0; i < streamCount; i++) {
-                if (streams[i].acknowledged() < ends[i] && !streams[i].isClosed()) {
-                    return false;
-                }
+        public PendingCommit request(@Nullable PendingCommit previous) {
+            if (previous instanceof Write before && hasSameStreams(before)) {
+                ends = before.ends;
+            } else {
+                hurry();
             }
-            return true;
+            return this;
         }
 
-        private boolean decideAll(boolean anew) {
-            boolean all = true;
-            for (int i = 0; i < slots.length; i++) {
-                if (states[i] == State.WAITING) {
-                    states[i] = decide(i, anew);
-                    all &= states[i] != State.WAITING;
-                }
+        private boolean hasSameStreams(Write other) {
+            boolean isSame = followers.length == other.followers.length;
+            for (int i = 0; isSame && i < followers.length; i++) {
+                isSame = followers[i].stream == other.followers[i].stream;
             }
-            return all;
+            return isSame;
+        }
+
+        /** Notes the ends of the streams, and sends what they have without delay. */
+        private void hurry() {
+            ends = new long[followers.length];
+            for (int i = 0; i < followers.length; i++) {
+                ends[i] = followers[i].stream.end();
+                followers[i].stream.hurry();
+            }
+        }
+
+        @Override
+        public boolean isDecided(boolean reconsiders) {
+            if (state == State.WAITING) {
+                state = decide(reconsiders);
+            }
+            return state != State.WAITING;
+        }
+
+        @Override
+        public boolean isConfirmed() {
+            return state == State.CONFIRMED;
+        }
+
+        @Override
+        public @Nullable String error(List<PendingCommit> request, boolean withTls) {
+            if (rules.withoutReplicas() == CommitRules.WithoutReplicas.CONTINUE) {
+                return null;
+            }
+            boolean isLost =
+                    request.stream().anyMatch(each -> each instanceof Write write && write.state == State.LOST);
+            return isLost ? LOST_TO_ANOTHER : NOT_REPLICATED;
         }
 
         /**
          * Reads the acknowledgement of a subscription's stream first, and then whether the subscription is over. If the
-         * subscription is not over, the acknowledgement means that the peer has applied the commit.
+         * subscription is not over, the acknowledgement means that the peer has applied the write.
          */
-        private State decide(int commit, boolean anew) {
-            boolean some = false;
-            boolean waits = false;
-            boolean over = false;
-            for (InSyncReplicas.SlotSubscription subscription : followers[commit]) {
+        private State decide(boolean reconsiders) {
+            boolean hasFollower = false;
+            boolean isOver = false;
+            for (int i = 0; i < followers.length; i++) {
+                InSyncReplicas.SlotSubscription subscription = followers[i];
                 if (!subscription.isSyncing) {
-                    some = true;
-                    waits |= subscription.stream.acknowledged() < ends[indexOf(subscription.stream)];
-                    over |= subscription.isOver();
+                    boolean waits = subscription.stream.acknowledged() < ends[i];
+                    if (subscription.isOver()) {
+                        isOver = true;
+                    } else if (waits) {
+                        return State.WAITING;
+                    }
+                    hasFollower = true;
                 }
             }
-            if (some && !over) {
-                return waits ? State.WAITING : confirm(commit);
+            if (hasFollower && !isOver) {
+                return confirm();
             }
-            return anew ? decideAnew(commit) : State.WAITING;
+            return reconsiders ? decideAnew() : State.WAITING;
         }
 
         /**
@@ -316,9 +215,9 @@ public final class ReplicaCommitMode implements CommitMode {
          * subscriptions end before a merge reads the slot. So if they still run afterwards, the merge knows of this
          * write.
          */
-        private State confirm(int commit) {
-            slots[commit].position().acknowledge(commits.sequences[commit], commits.versions[commit]);
-            for (InSyncReplicas.SlotSubscription subscription : followers[commit]) {
+        private State confirm() {
+            slot.position().acknowledge(sequence, version);
+            for (InSyncReplicas.SlotSubscription subscription : followers) {
                 if (!subscription.isSyncing && subscription.isOver()) {
                     return State.WAITING;
                 }
@@ -326,49 +225,48 @@ public final class ReplicaCommitMode implements CommitMode {
             return State.CONFIRMED;
         }
 
-        /**
-         * Decides about a commit by the present replicas of its slot. They have the commit when they have applied
-         * everything that was sent to them until now. An acknowledgement alone does not prove this, because a replica
-         * may have received a newer slot table and discarded its data. So each replica must confirm that it is in sync.
-         */
-        private State decideAnew(int i) {
-            Slot slot = slots[i];
+        private State decideAnew() {
             slot.lock();
             try {
-                followers[i] = NOBODY;
-                if (inSyncReplicas.writeGeneration(slot.index()) != commits.writeGenerations[i]) {
+                followers = NOBODY;
+                if (inSyncReplicas.writeGeneration(slot.index()) != writeGeneration) {
                     return State.LOST;
                 }
                 if (slot.role() == Slot.Role.PARKED) {
                     return State.WAITING;
                 }
-                if (!slot.isPrimary()) {
-                    return State.CONFIRMED; // handed over: the new primary has received all writes to the slot
-                }
-                inSyncReplicas.forgetFormerReplicas(slot.index());
-                InSyncReplicas.SlotSubscription[] present = Arrays.stream(inSyncReplicas.of(slot.index()))
-                        .filter(subscription -> !subscription.isSyncing && !subscription.isOver())
-                        .toArray(InSyncReplicas.SlotSubscription[]::new);
-                boolean awaitsReplicas = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
-                if (present.length > 0 && (!awaitsReplicas || inSyncReplicas.includesRequired(slot.index(), present))) {
-                    followers[i] = present;
-                    for (InSyncReplicas.SlotSubscription subscription : present) {
-                        int index = indexOf(subscription.stream); // called first, because it may replace the arrays
-                        inSyncReplicas.confirm(slot, subscription);
-                        ends[index] = subscription.stream.end();
-                        subscription.stream.hurry();
-                    }
-                    return State.WAITING;
-                }
-                if (!awaitsReplicas) {
-                    slot.position().acknowledgeAll();
-                    return State.UNREPLICATED;
-                }
-                syncAwaited.accept(slot);
-                return State.WAITING;
+                // After a handover, the new primary has received all writes to the slot.
+                return slot.isPrimary() ? askPresentReplicas() : State.CONFIRMED;
             } finally {
                 slot.unlock();
             }
+        }
+
+        /**
+         * The present replicas have the write when they have applied everything that was sent to them until now. An
+         * acknowledgement alone does not prove this, because a replica may have received a newer slot table and
+         * discarded its data. So each replica must confirm that it is in sync.
+         */
+        private State askPresentReplicas() {
+            inSyncReplicas.forgetFormerReplicas(slot.index());
+            InSyncReplicas.SlotSubscription[] present = Arrays.stream(inSyncReplicas.of(slot.index()))
+                    .filter(subscription -> !subscription.isSyncing && !subscription.isOver())
+                    .toArray(InSyncReplicas.SlotSubscription[]::new);
+            boolean awaitsReplicas = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
+            if (present.length > 0 && (!awaitsReplicas || inSyncReplicas.includesRequired(slot.index(), present))) {
+                followers = present;
+                for (InSyncReplicas.SlotSubscription subscription : present) {
+                    inSyncReplicas.confirm(slot, subscription);
+                }
+                hurry();
+                return State.WAITING;
+            }
+            if (!awaitsReplicas) {
+                slot.position().acknowledgeAll();
+                return State.UNREPLICATED;
+            }
+            syncAwaited.accept(slot);
+            return State.WAITING;
         }
     }
 }

@@ -1,16 +1,18 @@
 package dev.rondo.server.replication.protocol;
 
 import dev.rondo.server.keyspace.Slot;
+import org.jspecify.annotations.Nullable;
 
 /** Applies a primary's effects to this node's replica of a slot. Thread-safe. */
 @FunctionalInterface
 public interface EffectApplier {
+
     /**
      * Runs one command on a locked slot.
      *
      * @param version the version of the keys that the command writes
      * @param nowMs the time at which the primary ran the command
-     * @return false if the command failed
+     * @return the error if the command has failed; otherwise null
      */
-    boolean apply(Slot slot, long version, long nowMs, byte[][] command);
+    @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command);
 }

@@ -2,16 +2,25 @@ package dev.rondo.server.replication.protocol;
 
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.replication.stream.Varints;
+import java.util.ArrayList;
+import java.util.List;
 
-/** The form of {@link RecordKind#EFFECTS} records. Stateless. */
-public final class EffectsRecord {
+/**
+ * The effects of one command, transaction or script. Replication streams and Raft logs carry them in the same bytes.
+ *
+ * @param slot in a sharded cluster the slot of all effects; otherwise the first one that was changed
+ * @param sequence the slot's sequence number after the change
+ * @param version the slot's last version after the change
+ * @param nowMs the time at which the commands ran
+ */
+public record EffectsRecord(int slot, long sequence, long version, long nowMs, List<Effect> effects) {
 
-    private EffectsRecord() {}
-
-    /** Starts a record with the present position of the (locked) slot. */
+    /** Starts a record of a stream with the present position of the (locked) slot. */
     public static RecordWriter begin(RecordWriter record, RecordKind kind, Slot slot) {
         return record.begin(kind)
                 .number(slot.index())
@@ -19,28 +28,70 @@ public final class EffectsRecord {
                 .number(slot.position().lastVersion());
     }
 
+    /** Makes a whole record of a stream. */
     public static void write(RecordWriter record, Effects effects, long nowMs) {
-        Slot slot = effects.slot();
-        begin(record, RecordKind.EFFECTS, slot).number(nowMs).number(effects.size());
-        if (effects.size() > 1) {
-            record.expect(effects);
-        }
-        for (int i = 0; i < effects.size(); i++) {
-            byte[][] command = effects.command(i);
-            record.number(slot.position().lastVersion() - effects.version(i)).number(command.length);
-            for (byte[] argument : command) {
-                record.bytes(argument);
-            }
-        }
+        int offset = record.begin(RecordKind.EFFECTS).reserve(sizeOf(effects, nowMs));
+        encode(effects, nowMs, record.array(), offset);
         record.end();
     }
 
-    /** Reads the next command. The number before it is its age: the record's version minus that of the written keys. */
-    public static byte[][] command(RecordReader record) {
-        byte[][] command = new byte[(int) record.number()][];
-        for (int i = 0; i < command.length; i++) {
-            command[i] = record.bytes();
+    /** The number of bytes that {@link #encode} writes. */
+    public static int sizeOf(Effects effects, long nowMs) {
+        SlotPosition position = effects.slot().position();
+        long size = (long) Varints.sizeOf(effects.slot().index())
+                + Varints.sizeOf(position.sequence())
+                + Varints.sizeOf(position.lastVersion())
+                + Varints.sizeOf(nowMs)
+                + Varints.sizeOf(effects.size());
+        for (int i = 0; i < effects.size(); i++) {
+            byte[][] command = effects.command(i);
+            size += Varints.sizeOf(effects.database(i));
+            size += Varints.sizeOf(position.lastVersion() - effects.version(i));
+            size += Varints.sizeOf(command.length);
+            for (byte[] argument : command) {
+                size += (long) Varints.sizeOf(argument.length) + argument.length;
+            }
         }
-        return command;
+        return Math.toIntExact(size);
+    }
+
+    /** Writes the fields. The slot is locked, and has its new position. Each version is written as an age. */
+    public static void encode(Effects effects, long nowMs, byte[] array, int offset) {
+        SlotPosition position = effects.slot().position();
+        int at = Varints.write(array, offset, effects.slot().index());
+        at = Varints.write(array, at, position.sequence());
+        at = Varints.write(array, at, position.lastVersion());
+        at = Varints.write(array, at, nowMs);
+        at = Varints.write(array, at, effects.size());
+        for (int i = 0; i < effects.size(); i++) {
+            byte[][] command = effects.command(i);
+            at = Varints.write(array, at, effects.database(i));
+            at = Varints.write(array, at, position.lastVersion() - effects.version(i));
+            at = Varints.write(array, at, command.length);
+            for (byte[] argument : command) {
+                at = Varints.write(array, at, argument.length);
+                System.arraycopy(argument, 0, array, at, argument.length);
+                at += argument.length;
+            }
+        }
+    }
+
+    /** Reads the fields after the slot. */
+    public static EffectsRecord read(int slot, RecordReader fields) {
+        long sequence = fields.number();
+        long version = fields.number();
+        long nowMs = fields.number();
+        int count = fields.count();
+        List<Effect> effects = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            int keyspace = (int) fields.number();
+            long age = fields.number();
+            byte[][] words = new byte[fields.count()][];
+            for (int word = 0; word < words.length; word++) {
+                words[word] = fields.bytes();
+            }
+            effects.add(new Effect(keyspace, version - age, words));
+        }
+        return new EffectsRecord(slot, sequence, version, nowMs, effects);
     }
 }

@@ -13,6 +13,7 @@ import dev.rondo.server.memory.SyncBudget;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.large.ArrivingValue;
 import dev.rondo.server.replication.primary.EffectPublisher;
+import dev.rondo.server.replication.protocol.Effect;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.replication.protocol.KeyState;
@@ -471,22 +472,20 @@ public final class ReplicaApplier {
         return false;
     }
 
-    private boolean effects(SlotState state, RecordReader record) {
+    private boolean effects(SlotState state, RecordReader fields) {
         Slot slot = state.slot();
-        long sequence = record.number();
-        long version = record.number();
-        long nowMs = record.number();
-        if (!isNext(state, sequence)) {
+        EffectsRecord record = EffectsRecord.read(slot.index(), fields);
+        if (!isNext(state, record.sequence())) {
             return false;
         }
         Effects applied = effects.get();
         applied.begin(slot);
         try {
-            if (!apply(state, version, nowMs, record, applied)) {
+            if (!apply(state, record, applied)) {
                 return false;
             }
-            slot.position().sequence(sequence, version);
-            journal.applied(applied, nowMs);
+            slot.position().sequence(record.sequence(), record.version());
+            journal.applied(applied, record.nowMs());
         } finally {
             applied.clear(); // a large value must not stay in memory until the next record
         }
@@ -495,18 +494,22 @@ public final class ReplicaApplier {
     }
 
     /** Runs the commands of a record and collects them. Returns false if one failed, so that the replica is void. */
-    private boolean apply(SlotState state, long version, long nowMs, RecordReader record, Effects applied) {
+    private boolean apply(SlotState state, EffectsRecord record, Effects applied) {
         Slot slot = state.slot();
-        for (long commands = record.number(); commands > 0; commands--) {
-            long age = record.number();
-            byte[][] command = EffectsRecord.command(record);
-            if (!applier.apply(slot, version - age, nowMs, command) && !isStateToCome(slot, command)) {
-                log.error("Slot {}: {} of its primary fails here", slot.index(), DatabaseEffects.nameOf(command));
+        for (Effect effect : record.effects()) {
+            byte[][] command = effect.words();
+            String error = applier.apply(slot, effect.version(), record.nowMs(), command);
+            if (error != null && !isStateToCome(slot, command)) {
+                log.error(
+                        "Slot {}: {} of its primary fails here: {}",
+                        slot.index(),
+                        DatabaseEffects.nameOf(command),
+                        error);
                 journal.becameUncertain(slot);
                 invalidateDiverged(state);
                 return false;
             }
-            applied.add(version - age, command, slot.database());
+            applied.add(effect.version(), command, slot.database());
         }
         return true;
     }

@@ -3,8 +3,7 @@ package dev.rondo.server.replication.stream;
 /** The kinds of records in a stream, each with its fields and its code on the wire. */
 public enum RecordKind {
     /**
-     * Slot, sequence, version, time, commands. The replica applies what the primary has applied. Before each command
-     * stands the difference between the record's version and the version of the keys that the command writes.
+     * See {@code EffectsRecord}. The replica applies what the primary has applied.
      */
     EFFECTS(1),
     /**

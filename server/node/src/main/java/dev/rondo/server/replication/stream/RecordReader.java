@@ -1,12 +1,11 @@
 package dev.rondo.server.replication.stream;
 
-import static dev.rondo.server.replication.stream.RecordWriter.MAX_NUMBER_BYTES;
-
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
@@ -22,6 +21,12 @@ public final class RecordReader {
         this.bytes = bytes;
         this.position = from;
         this.end = to;
+    }
+
+    /** Reads the remaining bytes of a buffer that has an array, and leaves its position as it is. */
+    public static RecordReader of(ByteBuffer buffer) {
+        return new RecordReader(
+                buffer.array(), buffer.arrayOffset() + buffer.position(), buffer.arrayOffset() + buffer.limit());
     }
 
     public RecordKind kind() {
@@ -42,7 +47,7 @@ public final class RecordReader {
     /** Reads what {@link RecordWriter#number} wrote. */
     public long number() {
         byte[] source = bytes; // avoids the garbage collector's read barrier in the loop
-        int last = position + Math.min(MAX_NUMBER_BYTES, end - position);
+        int last = position + Math.min(Varints.MAX_BYTES, end - position);
         long value = 0;
         for (int at = position, shift = 0; at < last; shift += 7) {
             byte b = source[at++];
@@ -84,13 +89,14 @@ public final class RecordReader {
     }
 
     public byte[] bytes() {
-        int length = length();
+        int length = count();
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;
     }
 
-    private int length() {
+    /** Reads the number of the bytes or items that follow. */
+    public int count() {
         long length = number();
         if (length < 0 || length > end - position) {
             throw new IllegalArgumentException("field of " + length + " bytes in a record with " + (end - position));
@@ -100,7 +106,7 @@ public final class RecordReader {
 
     /** Reads a value that {@link RecordWriter#value} wrote. */
     public Object value(DataTypes types) {
-        int length = length();
+        int length = count();
         RdbReader reader =
                 RdbReader.ofRondo(bytes, position, position + length); // no copy: it may fill most of the heap
         position += length;

@@ -1,6 +1,5 @@
 package dev.rondo.server.replication.stream;
 
-import dev.rondo.server.commit.Effects;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.rdb.RdbWriter;
@@ -14,7 +13,6 @@ import java.util.Arrays;
  * length (7 bits per byte, lowest first), except where noted. Reusable. Confined to one thread.
  */
 public final class RecordWriter {
-    static final int MAX_NUMBER_BYTES = 10;
 
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int LENGTH_BYTES = 4;
@@ -52,6 +50,16 @@ public final class RecordWriter {
         return Arrays.copyOfRange(bytes, LENGTH_BYTES, size);
     }
 
+    /** The size of the record without its length. */
+    public int contentBytes() {
+        return size - LENGTH_BYTES;
+    }
+
+    /** Copies the record without its length. */
+    public void copyContent(byte[] to, int offset) {
+        System.arraycopy(bytes, LENGTH_BYTES, to, offset, contentBytes());
+    }
+
     public byte[] array() {
         return bytes;
     }
@@ -60,16 +68,11 @@ public final class RecordWriter {
         return size;
     }
 
-    /** Makes room for effects at once. A buffer that doubles step by step needs up to three times their size. */
-    public void expect(Effects effects) {
-        long expected = 0;
-        for (int i = 0; i < effects.size(); i++) {
-            byte[][] command = effects.command(i);
-            expected += Effects.sizeBytes(command) + (command.length + 3L) * MAX_NUMBER_BYTES;
-        }
-        if (expected > KEPT_BYTES && expected < Integer.MAX_VALUE / 2) {
-            ensure((int) expected);
-        }
+    /** Adds bytes that the caller writes into the {@link #array}, and returns their offset. */
+    public int reserve(int count) {
+        ensure(count);
+        size += count;
+        return size - count;
     }
 
     public RecordWriter put(byte value) {
@@ -79,16 +82,8 @@ public final class RecordWriter {
     }
 
     public RecordWriter number(long value) {
-        ensure(MAX_NUMBER_BYTES);
-        byte[] target = bytes; // avoids the garbage collector's read barrier in the loop
-        int at = size;
-        long rest = value;
-        while ((rest & ~0x7fL) != 0) {
-            target[at++] = (byte) (rest | 0x80);
-            rest >>>= 7;
-        }
-        target[at] = (byte) rest;
-        size = at + 1;
+        ensure(Varints.MAX_BYTES);
+        size = Varints.write(bytes, size, value);
         return this;
     }
 

@@ -11,7 +11,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.persistence.snapshot.CheckpointFile;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
@@ -27,8 +27,8 @@ class RecoveredDatabasesTest {
     @CsvSource({"LOADING, Keys are missing", "FOLLOWING, No write is missing"})
     void theReportWarnsOfAnUnfinishedFullSync(String stage, String finding, @TempDir Path folder) throws IOException {
         Path checkpoint = folder.resolve("checkpoint");
-        try (KeyspaceFile keys =
-                new KeyspaceFile(new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES), () -> {})) {
+        try (CheckpointFile keys = new CheckpointFile(
+                new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES), () -> {})) {
             keys.write(checkpoint, Map.of("rondo-source", Ascii.bytes(stage + " localhost 6379 ? -1 0 ")));
         }
         MemberId member = new MemberId(1, 1);

@@ -17,6 +17,7 @@ import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.raft.data.RaftCommitsTest;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
@@ -103,7 +104,7 @@ class RaftClusterTest {
                 service,
                 databases,
                 Form.SHARDED,
-                parts -> new ShardedData(parts, service, NO_EFFECTS, RaftCommitsTest.RULES, slot -> {}),
+                parts -> new ShardedForm(parts, service, NO_EFFECTS, RaftCommitsTest.RULES, slot -> {}),
                 clock,
                 Duration.ofMillis(500),
                 folder,

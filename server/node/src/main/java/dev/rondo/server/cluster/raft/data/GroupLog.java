@@ -3,19 +3,25 @@ package dev.rondo.server.cluster.raft.data;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.raft.node.LeaderTerm;
+import dev.rondo.raft.node.RecordEncoder;
+import dev.rondo.raft.node.Records;
 import dev.rondo.runtime.Guard;
+import dev.rondo.server.cluster.transaction.MetadataEffects;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.keyspace.SlotPosition;
+import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.scripting.ScriptCache;
-import java.util.ArrayDeque;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -25,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts the changes of all databases into one order, and knows how this node's keys differ from the log.
+ * Puts the changes of a group into one order, and knows how this node's keys differ from the log.
  *
  * <p>A change is appended under the locks of all its slots. So conflicting changes have the order of their locks. A
  * change that does not stay in the log makes its keys <em>dirty</em>, until a repair has replaced them. A dirty
@@ -33,11 +39,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Thread-safe. The monitor is taken after the locks of slots.
  */
-final class GroupLog implements ScriptCache.Listener {
+public final class GroupLog {
     /** The largest write or transaction. The log and the network handle each record as a whole. */
     static final long MAX_REQUEST_BYTES = 64L << 20;
-    /** A script gets no record if more than this would then wait for its commit. */
-    private static final long MAX_WAITING_BYTES = 2 * MAX_REQUEST_BYTES;
+    /** A larger record is encoded before the monitor is taken, into an entry of its own. */
+    private static final int MAX_BATCHED_BYTES = 16 << 10;
 
     static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -47,8 +53,10 @@ final class GroupLog implements ScriptCache.Listener {
 
     private static final Logger log = LoggerFactory.getLogger(GroupLog.class);
 
-    /** What the databases contain. */
+    /** What the slots contain. */
     enum Contents {
+        /** Nothing, because this node is no member. */
+        NONE,
         /** Nothing, or a part of a checkpoint. */
         INCOMPLETE,
         /** The result of all records up to the offset, except for the dirty keys. */
@@ -60,33 +68,35 @@ final class GroupLog implements ScriptCache.Listener {
     /** A record that was passed to Raft, with its number in the term. */
     record Proposal(LeaderTerm term, long number) {}
 
-    private final Databases databases;
+    private final GroupKeys keys;
     private final Supplier<CommandTable> commands;
-    private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
+    private final Consumer<KeysState> listener;
 
     // All fields below change only under the monitor.
     private final Set<Key> dirtyKeys = ConcurrentHashMap.newKeySet();
-    /** The last records of {@link #tailTerm}, at least those that are not committed. */
-    private final Deque<byte[]> tail = new ArrayDeque<>();
 
     private volatile @Nullable LeaderTerm tailTerm;
     private volatile @Nullable LeaderTerm term;
     private volatile @Nullable Proposal lastWrite;
-    private volatile Contents contents = Contents.INCOMPLETE;
+    private volatile Contents contents = Contents.NONE;
+    private volatile KeysState state = KeysState.ABSENT;
+    private boolean isReplaying;
+    private volatile long endedAtNs;
     private volatile long offset;
-    private volatile boolean isFull;
+
     private long allowedBytes = UNLIMITED;
     private volatile boolean isOverLimit;
     private Consumer<Effects> observer = effects -> {};
 
-    GroupLog(Databases databases, Supplier<CommandTable> commands) {
-        this.databases = databases;
+    GroupLog(GroupKeys keys, Supplier<CommandTable> commands, Consumer<KeysState> listener) {
+        this.keys = keys;
         this.commands = commands;
-        publishRole();
+        this.listener = listener;
+        publishState();
     }
 
     /** The term in which this node is the primary; null if it is not. */
-    @Nullable LeaderTerm term() {
+    public @Nullable LeaderTerm term() {
         return term;
     }
 
@@ -105,7 +115,7 @@ final class GroupLog implements ScriptCache.Listener {
     }
 
     /** The offset of the last record that the keys have. */
-    long offset() {
+    public long offset() {
         return offset;
     }
 
@@ -115,25 +125,43 @@ final class GroupLog implements ScriptCache.Listener {
 
     /** Whether all keys are the result of the records up to the offset. */
     boolean isClean() {
-        return databases.groupRole() != GroupRole.LOADING;
+        KeysState now = state;
+        return now != KeysState.ABSENT && now != KeysState.LOADING;
     }
 
-    private void publishRole() {
-        if (contents == Contents.VALID && dirtyKeys.isEmpty()) {
-            databases.groupRole(term == null ? GroupRole.REPLICA : GroupRole.PRIMARY);
-            return;
+    KeysState state() {
+        return state;
+    }
+
+    /** When the last term of this node has ended. */
+    long endedAtNs() {
+        return endedAtNs;
+    }
+
+    private void publishState() {
+        boolean isClean = contents == Contents.VALID && dirtyKeys.isEmpty();
+        LeaderTerm broken = isClean ? null : term;
+        if (broken != null) {
+            term = null;
+            endedAtNs = keys.databases().runtime().nanoTime();
         }
-        LeaderTerm serving = term;
-        term = null;
-        databases.groupRole(GroupRole.LOADING);
-        if (serving != null) {
-            serving.diverged();
+        if (!isClean) {
+            state = contents == Contents.NONE ? KeysState.ABSENT : KeysState.LOADING;
+        } else if (term != null) {
+            state = KeysState.PRIMARY;
+        } else {
+            state = isReplaying ? KeysState.REPLAYING : KeysState.REPLICA;
+        }
+        listener.accept(state);
+        if (broken != null) {
+            broken.diverged();
         }
     }
 
     // ---- the primary ----
 
-    synchronized void observe(Consumer<Effects> newObserver) {
+    /** Sets who gets each write that this node appends, under the locks of its slots. */
+    public synchronized void observe(Consumer<Effects> newObserver) {
         observer = newObserver;
     }
 
@@ -142,29 +170,40 @@ final class GroupLog implements ScriptCache.Listener {
         if (!isClean()) {
             return false;
         }
-        tail.clear();
         limitWrites(UNLIMITED);
+        isReplaying = false;
         tailTerm = next;
         lastWrite = new Proposal(next, 0);
         term = next;
-        publishRole();
+        publishState();
         return true;
     }
 
     /** Ends the term. It gets no record after this method has returned. */
     synchronized void follow() {
+        endedAtNs = term == null ? endedAtNs : keys.databases().runtime().nanoTime();
         term = null;
-        publishRole();
+        publishState();
     }
 
     /** Appends a change under the locks of its slots. Returns null if the change will be rolled back instead. */
     @Nullable Proposal append(Effects effects, long nowMs) {
         try {
+            if (effects.isLost()) {
+                return null; // the keys were given up when the script lost its slot
+            }
             if (effects.isIncomplete()) {
                 rollBackAborted(effects);
                 return null;
             }
-            return append(effects, LogRecord.encode(writers.get(), effects, nowMs));
+            SlotPosition position = effects.slot().position();
+            long before = position.sequence();
+            setSequence(position, before + 1);
+            Proposal proposal = encodeAndAppend(effects, nowMs);
+            if (proposal == null) {
+                setSequence(position, before);
+            }
+            return proposal;
         } catch (RuntimeException | Error e) { // there is no memory for the record
             invalidate("a change can't be written to the log");
             Guard.tell(log, "A change can't be written to the log", e);
@@ -172,41 +211,66 @@ final class GroupLog implements ScriptCache.Listener {
         }
     }
 
-    private synchronized @Nullable Proposal append(Effects effects, byte[] record) {
-        Proposal proposal = append(record);
-        if (proposal == null) {
-            markDirty(effects);
-        } else {
+    private void setSequence(SlotPosition position, long sequence) {
+        if (keys.sharesPositions()) {
+            position.sequence(sequence, 0);
+        }
+    }
+
+    private @Nullable Proposal encodeAndAppend(Effects effects, long nowMs) {
+        int sizeBytes = LogRecord.HEADER_BYTES + EffectsRecord.sizeOf(effects, nowMs);
+        RecordEncoder encoder = (array, at) -> LogRecord.encode(effects, nowMs, array, at);
+        byte[] entry = sizeBytes > MAX_BATCHED_BYTES ? Records.entryOf(sizeBytes, encoder) : null;
+        synchronized (this) {
+            Proposal proposal = propose(sizeBytes, encoder, entry);
+            if (proposal == null) {
+                markDirty(effects);
+                return null;
+            }
             lastWrite = proposal;
             if (allowedBytes != UNLIMITED) {
-                limitWrites(allowedBytes - ObjectSize.ofArray(record.length));
+                limitWrites(allowedBytes - ObjectSize.ofArray(sizeBytes));
             }
             observer.accept(effects);
-        }
-        return proposal;
-    }
-
-    /** Appends a record, unless its term is over. */
-    synchronized void append(LeaderTerm ofRecord, byte[] record) {
-        if (term == ofRecord) {
-            append(record);
+            return proposal;
         }
     }
 
-    /** Appends a record. Returns null if this node is not the primary. */
-    private synchronized @Nullable Proposal append(byte[] record) {
+    /** Appends the record in a writer, which {@link LogRecord#begin} has begun, unless its term is over. */
+    void append(LeaderTerm ofRecord, RecordWriter record) {
+        int sizeBytes = record.contentBytes();
+        byte[] entry = sizeBytes > MAX_BATCHED_BYTES ? Records.entryOf(sizeBytes, record::copyContent) : null;
+        synchronized (this) {
+            if (term == ofRecord) {
+                propose(sizeBytes, record::copyContent, entry);
+            }
+        }
+    }
+
+    /**
+     * Gives a record the next offset. Returns null if this node is not the primary.
+     *
+     * @param entry null unless the encoder has run already
+     */
+    private synchronized @Nullable Proposal propose(int sizeBytes, RecordEncoder encoder, byte @Nullable [] entry) {
         LeaderTerm serving = term;
         if (serving == null) {
             return null;
         }
-        LogRecord.setOffset(record, offset + 1);
-        long number = serving.propose(record);
+        long number;
+        if (entry == null) {
+            number = serving.propose(sizeBytes, (array, at) -> {
+                encoder.encode(array, at);
+                LogRecord.setOffset(array, at, offset + 1);
+            });
+        } else {
+            LogRecord.setOffset(entry, Records.OVERHEAD_BYTES, offset + 1);
+            number = serving.propose(entry);
+        }
         if (number == 0) {
             return null;
         }
         offset++;
-        tail.add(record);
-        trimTail();
         return new Proposal(serving, number);
     }
 
@@ -221,34 +285,6 @@ final class GroupLog implements ScriptCache.Listener {
         return isOverLimit;
     }
 
-    /** Sets whether writes are refused for lack of room. */
-    synchronized void markFull(boolean yes) {
-        isFull = yes;
-    }
-
-    /** The limits for writes don't apply to the text of a script, and EVAL_RO is never held back. */
-    @Override
-    public void added(byte[] script) {
-        LeaderTerm serving = term;
-        if (serving == null || isFull || serving.waitingBytes() + script.length > MAX_WAITING_BYTES) {
-            return;
-        }
-        append(LogRecord.begin(writers.get(), LogRecord.SCRIPT).bytes(script).content());
-    }
-
-    @Override
-    public void flushed() {
-        append(LogRecord.begin(writers.get(), LogRecord.SCRIPT_FLUSH).content());
-    }
-
-    /** Frees the records that are committed. */
-    synchronized void trimTail() {
-        long uncommitted = tailTerm == null ? 0 : tailTerm.proposed() - tailTerm.committed();
-        while (tail.size() > uncommitted) {
-            tail.remove();
-        }
-    }
-
     // ---- a replica ----
 
     synchronized void applied(long newOffset) {
@@ -256,12 +292,11 @@ final class GroupLog implements ScriptCache.Listener {
     }
 
     /** Forgets everything, because all keys are being removed. */
-    synchronized void reset() {
-        contents = Contents.INCOMPLETE;
+    synchronized void reset(boolean isMember) {
+        contents = isMember ? Contents.INCOMPLETE : Contents.NONE;
         offset = 0;
-        tail.clear();
         dirtyKeys.clear();
-        publishRole();
+        publishState();
         tailTerm = null;
     }
 
@@ -269,20 +304,43 @@ final class GroupLog implements ScriptCache.Listener {
     synchronized void loaded(long newOffset) {
         contents = contents == Contents.INVALID ? contents : Contents.VALID;
         offset = newOffset;
-        publishRole();
+        isReplaying = true;
+        publishState();
+    }
+
+    /** Called when the keys have the log that this node had when it loaded them. */
+    synchronized void replayed() {
+        isReplaying = false;
+        publishState();
+    }
+
+    synchronized boolean isReplaying() {
+        return isReplaying;
     }
 
     // ---- changes that are not in the log ----
 
     /** Goes back to the last committed record, and makes the keys of all later writes dirty. Returns their number. */
-    synchronized int dropTail() {
-        trimTail();
-        int writes = 0;
-        offset -= tail.size();
-        for (byte[] record = tail.poll(); record != null; record = tail.poll()) {
-            if (LogRecord.decode(record) instanceof LogRecord.Unit unit) {
-                writes++;
-                unit.effects().forEach(effect -> markDirty(effect.command()));
+    int dropTail() {
+        List<EffectsRecord> writes = takeTail();
+        if (keys.sharesPositions()) {
+            for (int i = writes.size() - 1; i >= 0; i--) {
+                Slot slot = keys.databases().get(0).slot(writes.get(i).slot());
+                long sequence = writes.get(i).sequence() - 1;
+                slot.locked(() -> slot.position().sequence(sequence, 0));
+            }
+        }
+        return writes.size();
+    }
+
+    private synchronized List<EffectsRecord> takeTail() {
+        List<EffectsRecord> writes = new ArrayList<>();
+        LeaderTerm last = tailTerm;
+        for (ByteBuffer record : last == null ? List.<ByteBuffer>of() : last.uncommittedRecords()) {
+            offset--;
+            if (LogRecord.decode(record) instanceof LogRecord.Write write) {
+                writes.add(write.effects());
+                write.effects().effects().forEach(effect -> markDirty(effect.command()));
             }
         }
         tailTerm = null;
@@ -302,13 +360,17 @@ final class GroupLog implements ScriptCache.Listener {
 
     private synchronized void markDirty(Effects effects) {
         for (int i = 0; i < effects.size(); i++) {
-            markDirty(effects.command(i));
+            markDirty(DatabaseEffects.commandOf(effects.command(i)));
         }
     }
 
     /** Makes all keys of a command dirty. */
     synchronized void markDirty(byte[][] command) {
-        if (contents == Contents.INVALID) {
+        if (contents == Contents.INVALID || contents == Contents.NONE) {
+            return;
+        }
+        if (MetadataEffects.isMetadata(command)) {
+            invalidate("a step of a transaction over several slots must be rolled back");
             return;
         }
         CommandSpec spec = requireNonNull(commands.get().named(command));
@@ -321,7 +383,7 @@ final class GroupLog implements ScriptCache.Listener {
         } else {
             dirtyKeys.add(SOURCE);
         }
-        publishRole();
+        publishState();
     }
 
     /** A live view. A key enters it under the lock of its slot, or on the thread that applies records. */
@@ -331,16 +393,20 @@ final class GroupLog implements ScriptCache.Listener {
 
     synchronized void markClean(Key key) {
         dirtyKeys.remove(key);
-        publishRole();
+        publishState();
     }
 
     /** Gives the keys up. */
-    synchronized void invalidate(String reason) {
-        if (contents != Contents.INVALID) {
+    public synchronized void invalidate(String reason) {
+        if (contents != Contents.INVALID && contents != Contents.NONE) {
             contents = Contents.INVALID;
             dirtyKeys.clear();
-            publishRole();
-            log.warn("This node will load its keys again, because {}", reason);
+            publishState();
+            log.warn(
+                    "This node will load the keys of slots {}-{} again, because {}",
+                    keys.firstSlot(),
+                    keys.endSlot() - 1,
+                    reason);
         }
     }
 }

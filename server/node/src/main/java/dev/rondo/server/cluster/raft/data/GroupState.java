@@ -1,23 +1,17 @@
 package dev.rondo.server.cluster.raft.data;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.runtime.Guard;
-import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.dispatch.Quarantine;
-import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.persistence.snapshot.KeyspaceFile;
+import dev.rondo.server.persistence.snapshot.CheckpointFile;
+import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.scripting.ScriptCache;
-import dev.rondo.server.scripting.ScriptException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -28,9 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Everything that the log of a replicated server describes: the keys, the scripts from EVAL, and the source of
- * REPLICAOF. Brings it from and to checkpoints, and applies records. The methods must run one at a time. Only the
- * digests of the scrub may be applied while a script runs.
+ * Everything that the log of a group describes. Applies records, and brings the state from and to checkpoints. The
+ * methods must run one at a time. Only the digests of the scrub may be applied beside a script.
  */
 public final class GroupState {
     /** Stands for the keys of a failed effect that has named none. */
@@ -38,65 +31,64 @@ public final class GroupState {
 
     private static final Logger logger = LoggerFactory.getLogger(GroupState.class);
     private static final String OFFSET = "rondo-offset";
-    private static final String SOURCE = "rondo-source";
-    private static final String SCRIPT = "rondo-script-";
 
-    /** The state after exactly one record. */
-    record Cut(KeyspaceFile keys, Map<String, byte[]> facts) {
-        /** Must be called once, and may run beside everything else. */
-        void write(Path file) throws IOException {
+    /** The state after exactly one record. One of the methods must be called, and may run beside everything else. */
+    public record Cut(CheckpointFile keys, Map<String, byte[]> metadata) {
+        /** Returns when the checkpoint is on disk. */
+        public void write(Path file) throws IOException {
             try (keys) {
-                keys.write(file, facts);
+                keys.write(file, metadata);
+            }
+        }
+
+        /** Adds only the keys to another RDB file. */
+        public void appendTo(RdbFileWriter file) throws IOException {
+            try (keys) {
+                keys.appendTo(file);
             }
         }
     }
 
-    private final Databases databases;
-    private final ScriptCache scripts;
+    private final GroupKeys keys;
+    private final ClientAccess access;
     private final GroupLog log;
-    private final WriteApplier units;
+    private final WriteApplier writes;
     private final SuspectKeys suspects;
     private final RepairReceiver repair;
     private final Scrub scrub;
 
-    GroupState(
-            Databases databases,
-            Supplier<CommandTable> commands,
-            CommandStats stats,
-            ScriptCache scripts,
-            Quarantine quarantine) {
-        this.databases = databases;
-        this.scripts = scripts;
-        this.log = new GroupLog(databases, commands);
-        this.units = new WriteApplier(databases, commands, stats, log, quarantine);
-        this.suspects = new SuspectKeys(databases);
-        this.repair = new RepairReceiver(databases, log, suspects, this::applyUnit);
-        this.scrub = new Scrub(databases, log, suspects);
-        scripts.listener(log);
+    public GroupState(GroupKeys keys, ClientAccess access, Supplier<CommandTable> commands, Quarantine quarantine) {
+        this.keys = keys;
+        this.access = access;
+        this.log = new GroupLog(keys, commands, access::stateChanged);
+        this.writes = new WriteApplier(keys, commands, log, quarantine);
+        this.suspects = new SuspectKeys(keys);
+        this.repair = new RepairReceiver(keys, log, suspects, this::apply);
+        this.scrub = new Scrub(keys, log, suspects);
     }
 
     /**
-     * Fills databases from the files of a node that does not run.
+     * Replaces the state by that in the files of a node that does not run.
      *
      * @param checkpoint null if the node has none
      * @return the names of the keys that may differ from the primary's; perhaps {@link #UNKNOWN_KEYS}
      */
-    public static Set<Key> recover(
-            Databases databases,
-            CommandTable commands,
-            Quarantine quarantine,
-            @Nullable Path checkpoint,
-            Iterable<byte[]> records)
-            throws IOException {
-        GroupState state = new GroupState(
-                databases, () -> commands, new CommandStats(commands.size()), new ScriptCache(), quarantine);
-        state.load(checkpoint, databases.runtime().wallMs());
-        records.forEach(state::apply);
-        state.repair.end();
-        return state.suspects.names();
+    public Set<Key> recover(@Nullable Path checkpoint, Iterable<ByteBuffer> records, long nowMs) throws IOException {
+        load(checkpoint, nowMs);
+        records.forEach(this::apply);
+        repair.end();
+        return suspects.names();
     }
 
-    GroupLog log() {
+    public GroupKeys keys() {
+        return keys;
+    }
+
+    ClientAccess access() {
+        return access;
+    }
+
+    public GroupLog log() {
         return log;
     }
 
@@ -113,7 +105,7 @@ public final class GroupState {
     }
 
     /** Applies a committed record, unless the state has it already. */
-    void apply(byte[] bytes) {
+    void apply(ByteBuffer bytes) {
         long offset = LogRecord.offsetOf(bytes);
         if (offset <= log.offset() || log.contents() != GroupLog.Contents.VALID) {
             return;
@@ -122,98 +114,67 @@ public final class GroupState {
             throw new IllegalStateException("record " + offset + " comes after " + log.offset());
         }
         LogRecord record = LogRecord.decode(bytes);
-        if (record instanceof LogRecord.Unit unit) {
+        if (record instanceof LogRecord.Write write) {
             if (!repair.holds(bytes)) {
-                applyUnit(unit);
+                apply(write.effects());
             }
         } else if (record instanceof LogRecord.Repair header) {
             repair.begin(header);
         } else if (record instanceof LogRecord.Pieces pieces) {
             repair.add(pieces);
-        } else if (record instanceof LogRecord.Digests digests) {
-            if (!repair.isReceiving()) {
-                Guard.run(logger, "Keys can't be compared with those of the primary", () -> scrub.compare(digests));
-            }
         } else if (record instanceof LogRecord.Script script) {
-            define(script.body());
-        } else {
-            scripts.flushEvaluated();
+            keys.apply(script);
+        } else if (record instanceof LogRecord.Digests digests && !repair.isReceiving()) {
+            Guard.run(logger, "Keys can't be compared with those of the primary", () -> scrub.compare(digests));
         }
         log.applied(offset);
     }
 
-    private void applyUnit(LogRecord.Unit unit) {
-        WriteApplier.Damage damage = units.apply(unit);
+    private void apply(EffectsRecord write) {
+        WriteApplier.Damage damage = writes.apply(write);
         if (damage != null) {
             suspects.add(damage);
         }
     }
 
-    private void define(byte[] body) {
-        try {
-            scripts.define(body, false);
-        } catch (ScriptException e) {
-            logger.warn("A script of the primary can't be compiled here: {}", e.getMessage());
-        }
-    }
-
-    /** Takes the content of a checkpoint. Returns null if keys are dirty, or if a repair holds writes back. */
-    @Nullable Cut cut() {
-        Map<String, byte[]> facts = new LinkedHashMap<>();
-        KeyspaceFile keys = new KeyspaceFile(databases, () -> {
-            if (log.isClean() && !repair.isReceiving()) {
-                facts.put(OFFSET, Ascii.decimal(log.offset()));
-                facts.put(SOURCE, Ascii.bytes(databases.source()));
-                List<byte[]> bodies = scripts.evaluatedBodies();
-                for (int i = 0; i < bodies.size(); i++) {
-                    facts.put(SCRIPT + i, bodies.get(i));
-                }
-            }
-        });
-        if (facts.isEmpty()) {
-            keys.close();
-            return null;
-        }
-        return new Cut(keys, facts);
+    /**
+     * Takes the content of a checkpoint. Returns null if keys are dirty, if a repair holds writes back, or if a script
+     * is half done.
+     */
+    public @Nullable Cut cut() {
+        Map<String, byte[]> metadata = new LinkedHashMap<>();
+        CheckpointFile file =
+                CheckpointFile.take(keys.databases(), keys.firstSlot(), keys.endSlot(), keys.sharesPositions(), () -> {
+                    metadata.put(OFFSET, Ascii.decimal(log.offset()));
+                    metadata.putAll(keys.metadata());
+                    return log.isClean() && !repair.isReceiving();
+                });
+        return file == null ? null : new Cut(file, metadata);
     }
 
     /**
      * Replaces the state.
      *
-     * @param checkpoint any RDB file; null for the empty state of a new group
+     * @param checkpoint null for the empty state of a new group. Any RDB file is a checkpoint with the offset 0
      */
     void load(@Nullable Path checkpoint, long nowMs) throws IOException {
-        clear();
-        if (checkpoint == null) {
-            log.loaded(0);
-            return;
+        clear(true);
+        long offset = 0;
+        if (checkpoint != null) {
+            Function<String, @Nullable String> metadata = CheckpointFile.read(checkpoint, keys.databases(), nowMs);
+            keys.loaded(metadata);
+            suspects.reset();
+            offset = Long.parseLong(Objects.requireNonNullElse(metadata.apply(OFFSET), "0"));
         }
-        Function<String, @Nullable String> facts = KeyspaceFile.read(checkpoint, databases, nowMs);
-        databases.source(Objects.requireNonNullElse(facts.apply(SOURCE), ""));
-        for (int i = 0; facts.apply(SCRIPT + i) != null; i++) {
-            define(Ascii.bytes(requireNonNull(facts.apply(SCRIPT + i))));
-        }
-        suspects.reset();
-        log.loaded(Long.parseLong(Objects.requireNonNullElse(facts.apply(OFFSET), "0")));
+        log.loaded(offset);
     }
 
-    /** Removes everything. Clients get the error LOADING from now on. */
-    void clear() {
-        log.reset();
+    /** Removes everything. Clients can't read the keys from now on. */
+    public void clear(boolean isMember) {
+        log.reset(isMember);
+        access.update();
         repair.reset();
-        for (Keyspace keyspace : databases.existing()) {
-            for (Slot slot : keyspace.slots()) {
-                slot.lock();
-                try {
-                    slot.flush(slot.position().lastVersion(), true);
-                } finally {
-                    slot.unlock();
-                }
-            }
-        }
+        keys.clear();
         suspects.reset();
-        databases.tracking().flushed(null);
-        databases.source("");
-        scripts.flushEvaluated();
     }
 }

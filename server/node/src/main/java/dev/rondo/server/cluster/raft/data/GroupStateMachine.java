@@ -6,21 +6,21 @@ import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.node.Checkpoint;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.raft.node.RaftNode;
-import dev.rondo.raft.node.StateMachine;
 import dev.rondo.runtime.Guard;
-import dev.rondo.server.cluster.raft.GroupParts;
+import dev.rondo.runtime.Waits;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
+import dev.rondo.server.cluster.raft.checkpoint.CheckpointWriter;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
-import dev.rondo.server.dispatch.Scripts;
-import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
@@ -29,12 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps all databases equal to the log of the one Raft group. The raft thread takes no lock of a slot here. All work on
- * keys runs in the background, and changes them only while no script runs.
+ * Keeps the keys of one group equal to its log. The raft thread calls the methods unless they say otherwise. All work
+ * on keys runs in the background, one task of the group at a time.
  */
-final class GroupStateMachine implements StateMachine {
-    static final int GROUP = 0;
-
+final class GroupStateMachine {
     /** A node is behind when one batch of records has taken this many ticks, which is about a second. */
     private static final int MAX_BUSY_TICKS = 10;
 
@@ -46,15 +44,18 @@ final class GroupStateMachine implements StateMachine {
 
     private static final Logger logger = LoggerFactory.getLogger(GroupStateMachine.class);
 
+    private final int group;
     private final GroupParts parts;
     private final GroupState state;
     private final GroupLog log;
-    private final Scripts scripts;
-    private final Watchdog watchdog;
-    private final Runnable progress;
+    private final ClientAccess access;
     private final LongAdder droppedRecords = new LongAdder();
     private final LongAdder loads = new LongAdder();
-    /** The state has at least the entries up to this index. Used only between scripts. */
+
+    /** Lets one task use the state at a time. Fair, so that a busy follower still gets to its checkpoint. */
+    private final Semaphore turn = new Semaphore(1, true);
+
+    /** The state has at least the entries up to this index. Guarded by {@link #turn}. */
     private long coveredIndex;
 
     private volatile boolean isBehind;
@@ -63,28 +64,29 @@ final class GroupStateMachine implements StateMachine {
     private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> taskAtTick = lastTask;
     private CompletableFuture<?> lastRestore = lastTask;
+    private CompletableFuture<?> lastUpdate = lastTask;
     private @Nullable MemberId leader;
     private int busyTicks;
     private @Nullable LeaderTerm unservedTerm; // in which this node leads, but needs a repair
     private int decliningTicks; // since it last needed none
     private boolean awaitsReload;
 
-    /** @param progress wakes the replies that wait */
-    GroupStateMachine(
-            GroupParts parts, GroupState state, Scripts scripts, Watchdog watchdog, Runnable progress) {
+    GroupStateMachine(int group, GroupParts parts, GroupState state) {
+        this.group = group;
         this.parts = parts;
         this.state = state;
         this.log = state.log();
-        this.scripts = scripts;
-        this.watchdog = watchdog;
-        this.progress = progress;
+        this.access = state.access();
+    }
+
+    GroupState state() {
+        return state;
     }
 
     // ---- the state ----
 
     /** Keeps a state that is not older than the checkpoint. It then skips the records that it has. */
-    @Override
-    public CompletableFuture<?> restore(int group, Snapshot checkpoint) {
+    CompletableFuture<?> restore(Snapshot checkpoint) {
         awaitsReload = false;
         lastRestore = change(parts.loader(), () -> {
             int dropped = log.dropTail();
@@ -100,9 +102,8 @@ final class GroupStateMachine implements StateMachine {
     }
 
     private void load(Snapshot checkpoint) {
-        Path file = parts.checkpoints().file(GROUP, checkpoint);
+        Path file = parts.checkpoints().file(group, checkpoint);
         loads.increment();
-        parts.databases().replaying(true);
         try {
             state.load(checkpoint.index() == 0 ? null : file, parts.clock().nowMs());
         } catch (IOException e) {
@@ -111,14 +112,13 @@ final class GroupStateMachine implements StateMachine {
         coveredIndex = checkpoint.index();
     }
 
-    @Override
-    public CompletableFuture<?> apply(int group, Iterable<byte[]> records) {
+    CompletableFuture<?> apply(Iterable<ByteBuffer> records) {
         return inOrder(parts.replayer(), () -> {
-            Iterator<byte[]> rest = records.iterator();
+            Iterator<ByteBuffer> rest = records.iterator();
             while (rest.hasNext()) {
-                byte[] record = rest.next();
-                if (record[0] == LogRecord.DIGESTS) { // they change no key, so they are no reason to kill a script
-                    applyOne(record);
+                ByteBuffer record = rest.next();
+                if (LogRecord.kindOf(record) == LogRecord.DIGESTS) { // they are no reason to kill a script
+                    inTurn(() -> applyOne(record));
                 } else {
                     aheadOfScripts(() -> {
                         applyOne(record);
@@ -129,25 +129,33 @@ final class GroupStateMachine implements StateMachine {
         });
     }
 
-    private void applyOne(byte[] record) {
-        watchdog.beginWork();
+    /** Lets the watchdog see an effect that does not end. A long log is no stall, because each record is progress. */
+    private void applyOne(ByteBuffer record) {
+        parts.watchdog().beginWork();
         try {
             state.apply(record);
         } finally {
-            watchdog.endWork();
+            parts.watchdog().endWork();
         }
     }
 
-    @Override
-    public void replayed(int group) {
-        parts.databases().replaying(false);
+    void replayed() {
+        log.replayed();
+        updateAccess();
     }
 
-    @Override
-    public void leave(int group) {
-        parts.transfers().leave(group);
-        change(parts.loader(), state::clear);
+    private void updateAccess() {
+        if (access.isOutdated() && lastUpdate.isDone()) {
+            lastUpdate = inOrder(parts.replayer(), access::update);
+        }
     }
+
+    void leave() {
+        parts.transfers().leave(group);
+        change(parts.loader(), () -> state.clear(false));
+    }
+
+    // ---- tasks ----
 
     private CompletableFuture<?> change(Executor executor, Runnable task) {
         return inOrder(executor, () -> aheadOfScripts(task));
@@ -160,17 +168,31 @@ final class GroupStateMachine implements StateMachine {
 
     private void aheadOfScripts(Runnable task) {
         try {
-            scripts.aheadOfScripts(task);
+            access.aheadOfScripts(() -> inTurn(task));
         } catch (InterruptedException e) {
             throw interrupted(e);
         }
     }
 
-    private void betweenScripts(Runnable task) {
+    /** Runs a task that reads the state, on the calling thread. That must not be the raft thread. */
+    void betweenScripts(Runnable task) {
         try {
-            scripts.betweenScripts(task);
+            access.betweenScripts(() -> inTurn(task));
         } catch (InterruptedException e) {
             throw interrupted(e);
+        }
+    }
+
+    private void inTurn(Runnable task) {
+        try {
+            parts.runtime().await(turn::tryAcquire, Waits.FOREVER);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+        try {
+            task.run();
+        } finally {
+            turn.release();
         }
     }
 
@@ -181,11 +203,10 @@ final class GroupStateMachine implements StateMachine {
 
     // ---- roles ----
 
-    @Override
-    public void leads(int group, LeaderTerm term) {
+    void leads(LeaderTerm term) {
         leader = null;
-        parts.clock().leads();
-        replayed(group);
+        parts.listener().leads();
+        log.replayed();
         unservedTerm = term;
         if (!state.repair().isNeeded()) {
             serve(term);
@@ -195,49 +216,50 @@ final class GroupStateMachine implements StateMachine {
     private void serve(LeaderTerm term) {
         if (log.lead(term)) {
             unservedTerm = null;
-            parts.served().begin(GROUP, term);
+            parts.served().begin(group, term);
+            access.lead();
             parts.listener().leaderChanged();
         }
     }
 
-    @Override
-    public void follows(int group, long term, @Nullable MemberId newLeader) {
+    void follows(@Nullable MemberId newLeader) {
         leader = newLeader;
         unservedTerm = null;
+        access.follow(
+                newLeader == null ? null : parts.peers().node(newLeader),
+                () -> log.invalidate("a script has lost a slot that it had changed"));
         parts.served().end(group);
         log.follow();
         parts.listener().leaderChanged();
     }
 
-    /** Brings a repair a step further. Must be called several times a second, on the raft thread. */
+    /** Brings a repair a step further. Must be called ten times a second. */
     void tick(RaftNode node) {
         busyTicks = lastTask == taskAtTick && !lastTask.isDone() ? busyTicks + 1 : 0;
         isBehind = busyTicks >= MAX_BUSY_TICKS;
         taskAtTick = lastTask;
-        log.trimTail();
         RepairReceiver repair = state.repair();
         repair.tick();
         if (log.contents() == GroupLog.Contents.INVALID) {
             if (!awaitsReload && lastRestore.isDone()) {
                 awaitsReload = true;
-                node.reload(GROUP);
+                node.reload(group);
             }
         } else if (repair.isReceiving()) {
-            if ((repair.isStalled() || unservedTerm != null)
-                    && lastTask.isDone()
-                    && !parts.databases().isReplaying()) {
+            if ((repair.isStalled() || unservedTerm != null) && lastTask.isDone() && !log.isReplaying()) {
                 change(parts.replayer(), this::endRepair);
             }
         } else if (unservedTerm != null) {
             decline(node, unservedTerm);
         } else if (!repair.isNeeded()) {
             decliningTicks = 0;
-        } else if (leader != null && repair.mayAsk() && !parts.databases().isReplaying()) {
+        } else if (leader != null && repair.mayAsk() && !log.isReplaying()) {
             NodeId primary = parts.peers().node(leader);
             if (primary != null) {
-                parts.sender().send(primary, PeerSender.Kind.REPAIR, repair.request());
+                parts.sender().send(primary, PeerSender.Kind.REPAIR, repair.request(group));
             }
         }
+        updateAccess();
     }
 
     private void endRepair() {
@@ -252,11 +274,11 @@ final class GroupStateMachine implements StateMachine {
      */
     private void decline(RaftNode node, LeaderTerm term) {
         if (decliningTicks++ < MAX_DECLINING_TICKS) {
-            List<MemberId> ready = parts.peers().loaded(GROUP, MAX_HEARTBEAT_AGE_NS);
-            node.<@Nullable MemberId>execute(GROUP, raft -> raft.caughtUpVoter(ready))
+            List<MemberId> ready = parts.peers().loaded(group, MAX_HEARTBEAT_AGE_NS);
+            node.<@Nullable MemberId>execute(group, raft -> raft.caughtUpVoter(ready))
                     .thenAccept(successor -> {
                         if (successor != null) {
-                            node.transfer(GROUP, successor);
+                            node.transfer(group, successor);
                         }
                     });
         } else if (log.isClean()) {
@@ -266,9 +288,9 @@ final class GroupStateMachine implements StateMachine {
         }
     }
 
-    // ---- checkpoints ----
+    // ---- for any thread ----
 
-    /** See {@code CheckpointWriter.Content}. */
+    /** See {@link CheckpointWriter.Content}. */
     boolean write(Checkpoint checkpoint, Path file) throws IOException {
         AtomicReference<GroupState.@Nullable Cut> taken = new AtomicReference<>();
         betweenScripts(() -> {
@@ -282,35 +304,12 @@ final class GroupStateMachine implements StateMachine {
         return cut != null;
     }
 
-    @Override
-    public CompletableFuture<Snapshot> fetch(int group, MemberId owner, Snapshot wanted) {
-        return parts.transfers().fetch(group, owner, wanted);
-    }
-
-    @Override
-    public void keep(int group, Snapshot checkpoint) {
-        parts.transfers().offer(group, checkpoint);
-    }
-
-    // ---- events and stats ----
-
-    @Override
-    public void progressed() {
-        progress.run();
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-        follows(GROUP, 0, null);
-        parts.listener().failed(cause);
-    }
-
     /** Whether this node could serve without delay. */
     boolean isReady() {
-        return log.isClean()
+        KeysState now = log.state();
+        return (now == KeysState.REPLICA || now == KeysState.PRIMARY)
                 && !state.repair().isNeeded()
-                && !isBehind
-                && !parts.databases().isReplaying();
+                && !isBehind;
     }
 
     /** The number of records that this node has made as the primary, and rolled back. */
@@ -318,7 +317,7 @@ final class GroupStateMachine implements StateMachine {
         return droppedRecords.sum();
     }
 
-    /** How often this node has replaced all its keys by a checkpoint, including at its start. */
+    /** How often this node has replaced the keys by a checkpoint, including at its start. */
     long loads() {
         return loads.sum();
     }

@@ -3,8 +3,6 @@ package dev.rondo.server.cluster.raft.data;
 import dev.rondo.membership.NodeId;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.runtime.Guard;
-import dev.rondo.server.cluster.raft.GroupParts;
-import dev.rondo.server.dispatch.Scripts;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,8 +12,6 @@ import org.slf4j.LoggerFactory;
  * of the scrub. Each tick starts at most one bounded step in the background. Thread-safe.
  */
 final class LeaderTasks {
-    /** One step of the scrub in each second. */
-    private static final int SCRUB_TICKS = 10;
 
     /**
      * What repairs may append while the log refuses writes. A primary with a full disk can hand over only to a repaired
@@ -28,23 +24,25 @@ final class LeaderTasks {
 
     private static final Logger logger = LoggerFactory.getLogger(LeaderTasks.class);
 
+    private final int group;
     private final GroupParts parts;
     private final GroupState state;
-    private final Scripts scripts;
+    private final GroupStateMachine machine;
     private final RepairSender repairs;
     private final AtomicBoolean isRunning = new AtomicBoolean();
     private final Runnable progress;
     private volatile int ticksSinceRepair = REPORT_TICKS;
-    private int ticks;
+
     private long bytesBeforeFull;
 
     /** @param progress lets the writes go on that have waited for a repair */
-    LeaderTasks(GroupParts parts, GroupState state, Scripts scripts, Runnable progress) {
+    LeaderTasks(int group, GroupParts parts, GroupStateMachine machine, Runnable progress) {
+        this.group = group;
         this.progress = progress;
         this.parts = parts;
-        this.state = state;
-        this.scripts = scripts;
-        this.repairs = new RepairSender(parts.databases(), state.log());
+        this.state = machine.state();
+        this.machine = machine;
+        this.repairs = new RepairSender(state.keys(), state.log());
     }
 
     void repairRequested(NodeId from, byte[] request) {
@@ -56,18 +54,22 @@ final class LeaderTasks {
         return repairs.hasWork() || ticksSinceRepair < REPORT_TICKS;
     }
 
+    /** Whether this node leads the group, and has keys to compare. */
+    boolean isScrubDue() {
+        return state.log().term() != null && state.scrub().isDue();
+    }
+
     /** Called ten times a second, by one thread. */
-    void tick() {
+    void tick(boolean mayScrub) {
         ticksSinceRepair = repairs.hasWork() ? 0 : Math.min(ticksSinceRepair + 1, REPORT_TICKS);
         LeaderTerm term = state.log().term();
-        boolean isFull = parts.served().refuses(GroupStateMachine.GROUP);
-        state.log().markFull(isFull);
+        boolean isFull = parts.served().refuses(group);
         bytesBeforeFull = isFull ? bytesBeforeFull : repairs.sentBytes();
         if (term != null && (term.isBacklogFull() || repairs.sentBytes() - bytesBeforeFull > MAX_BYTES_WHILE_FULL)) {
             progress.run(); // writes must not wait for a repair that waits for room
             return;
         }
-        boolean scrubs = ++ticks % SCRUB_TICKS == 0 && !isFull && state.scrub().isDue();
+        boolean scrubs = mayScrub && !isFull;
         boolean hasWork =
                 repairs.hasWork() || term != null && (scrubs || state.repair().isNeeded());
         if (hasWork && !isRunning.getAndSet(true)) {
@@ -77,10 +79,8 @@ final class LeaderTasks {
 
     private void step(boolean scrubs) {
         try {
-            scripts.betweenScripts(() -> readKeys(scrubs));
+            machine.betweenScripts(() -> readKeys(scrubs));
             repairs.sendPieces();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             Guard.tell(logger, "Keys can't be read for a repair or for the scrub", e);
             repairs.abandon();

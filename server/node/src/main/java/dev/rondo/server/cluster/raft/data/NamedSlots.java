@@ -1,29 +1,33 @@
 package dev.rondo.server.cluster.raft.data;
 
-import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.keyspace.StoredKey;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Repair knows a key by its name, which stands for that name in all databases. So SWAPDB and MOVE can't confuse it. */
-final class NamedSlots {
-    private NamedSlots() {}
+/**
+ * Finds the keys of a group by their names. Repair knows a key only by its name, which stands for that name in all
+ * databases. So SWAPDB and MOVE can't confuse it. A name that belongs to another group has no slots here.
+ */
+record NamedSlots(GroupKeys keys) {
 
-    /** Locks the slots of the names in all databases, and passes these databases to the action. */
-    static void locked(Databases databases, Collection<Key> names, Consumer<List<Keyspace>> action) {
-        databases.withAll(all -> {
+    /** Runs an action with the slots of the names in all databases, under their locks. */
+    void locked(Collection<Key> names, Consumer<List<Slot>> action) {
+        keys.databases().withAll(all -> {
             SlotLocks locks = new SlotLocks();
-            all.forEach(keyspace -> names.forEach(name -> locks.add(keyspace.slotOf(name.bytes()))));
+            names.stream()
+                    .mapToInt(name -> KeySlot.of(name.bytes()))
+                    .filter(keys::has)
+                    .forEach(index -> all.forEach(keyspace -> locks.add(keyspace.slot(index))));
             locks.lock();
             try {
-                action.accept(all);
+                action.accept(locks.all());
             } finally {
                 locks.unlock();
             }
@@ -31,13 +35,14 @@ final class NamedSlots {
     }
 
     /** Visits the entry of a name in each database that has it, under the locks of all its slots. */
-    static void forEachEntry(Databases databases, Key name, BiConsumer<Slot, Entry> visitor) {
-        locked(databases, List.of(name), all -> {
-            for (Keyspace keyspace : all) {
-                Slot slot = keyspace.slotOf(name.bytes());
-                Entry entry = slot.find(StoredKey.of(0, name.bytes()));
-                if (entry != null) {
-                    visitor.accept(slot, entry);
+    void forEachEntry(Key name, BiConsumer<Slot, Entry> visitor) {
+        locked(List.of(name), slots -> {
+            for (Slot slot : slots) {
+                for (Database database : keys.databases().get(slot.database()).databases()) {
+                    Entry entry = slot.find(database.keyOf(name.bytes()));
+                    if (entry != null) {
+                        visitor.accept(slot, entry);
+                    }
                 }
             }
         });

@@ -5,16 +5,18 @@ import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.encoding.ObjectSize;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.rdb.RdbFormatException;
+import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.resp.Ascii;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -41,7 +43,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Any node that needs a key takes it from any answer, also when it replays its log after a restart.
  *
- * <p>The methods that change keys must run one at a time, while no script runs. The others are thread-safe.
+ * <p>The methods that change keys must run one at a time, ahead of scripts. The others are thread-safe.
  */
 final class RepairReceiver {
     static final int MAX_KEYS = 4096;
@@ -59,21 +61,23 @@ final class RepairReceiver {
     private static final Logger logger = LoggerFactory.getLogger(RepairReceiver.class);
 
     private final Databases databases;
+    private final NamedSlots named;
     private final GroupLog log;
     private final SuspectKeys suspects;
-    private final Consumer<LogRecord.Unit> units;
+    private final Consumer<EffectsRecord> writes;
     private final AtomicInteger silentTicks = new AtomicInteger();
     private volatile @Nullable Arrival arrival;
     private volatile int pauseTicks;
     private int fewestKeys = Integer.MAX_VALUE;
     private int answersWithoutProgress;
 
-    /** @param units applies the writes that were held back */
-    RepairReceiver(Databases databases, GroupLog log, SuspectKeys suspects, Consumer<LogRecord.Unit> units) {
-        this.databases = databases;
+    /** @param writes applies the writes that were held back */
+    RepairReceiver(GroupKeys keys, GroupLog log, SuspectKeys suspects, Consumer<EffectsRecord> writes) {
+        this.databases = keys.databases();
+        this.named = new NamedSlots(keys);
         this.log = log;
         this.suspects = suspects;
-        this.units = units;
+        this.writes = writes;
     }
 
     /** Whether this node lacks something of the log up to its offset. */
@@ -101,9 +105,9 @@ final class RepairReceiver {
         return silentTicks.get() >= pauseTicks;
     }
 
-    /** The message for the primary. It can be repeated at any time. */
-    byte[] request() {
-        RecordWriter request = new RecordWriter().begin(LogRecord.REPAIR).number(log.offset());
+    /** The message for the primary, which begins with the group. It can be repeated at any time. */
+    byte[] request(int group) {
+        RecordWriter request = new RecordWriter().begin((byte) group).number(log.offset());
         Iterator<Key> keys = (log.dirtyKeys().isEmpty() ? suspects.names() : log.dirtyKeys()).iterator();
         for (int i = 0; i < MAX_KEYS && keys.hasNext() && request.size() < MAX_REQUEST_BYTES; i++) {
             request.bytes(keys.next().bytes());
@@ -141,13 +145,15 @@ final class RepairReceiver {
     }
 
     /** Keeps the record of a write until the present answer has ended. Returns false if there is no such answer. */
-    boolean holds(byte[] unit) {
+    boolean holds(ByteBuffer write) {
         Arrival present = arrival;
         if (present == null) {
             return false;
         }
-        present.held.add(unit);
-        present.heldBytes += ObjectSize.ofArray(unit.length);
+        byte[] copy = new byte[write.remaining()]; // a view would keep the whole entry
+        write.get(0, copy);
+        present.held.add(copy);
+        present.heldBytes += ObjectSize.ofArray(copy.length);
         if (present.heldBytes > databases.memory().policy().maxHeldForRepairBytes()) {
             logger.warn("A repair starts again, because {} bytes of writes have waited for it", present.heldBytes);
             end();
@@ -162,7 +168,7 @@ final class RepairReceiver {
             return;
         }
         while (!present.held.isEmpty()) {
-            units.accept((LogRecord.Unit) LogRecord.decode(present.held.remove()));
+            writes.accept(((LogRecord.Write) LogRecord.decode(ByteBuffer.wrap(present.held.remove()))).effects());
         }
         arrival = null;
         pauseTicks = present.unstoredKeys == 0 ? 0 : Math.min(2 * pauseTicks + 1, MAX_PAUSE_TICKS);
@@ -242,7 +248,8 @@ final class RepairReceiver {
                     .sum();
             if (bytes > Quarantine.MAX_KEPT_BYTES
                     && !databases.memory().policy().mayKeepOldValue(bytes)) {
-                NamedSlots.forEachEntry(databases, key.name(), (slot, entry) -> {
+                named.forEachEntry(key.name(), (slot, entry) -> {
+                    WriteApplier.displaceReaders(List.of(slot));
                     if (Quarantine.valueOf(entry) == null) {
                         Value unknown =
                                 new QuarantinedValue("its repair has not ended", QuarantinedValue.LastState.LOST);
@@ -265,23 +272,24 @@ final class RepairReceiver {
         }
 
         private void store(LogRecord.KeyHeader key) {
-            byte[] name = key.name().bytes();
-            byte[] stored = StoredKey.of(0, name);
-            List<Slot> homes = key.values().stream() // creates their databases, so that these are locked too
-                    .map(value -> databases.get(value.database()).slotOf(name))
+            List<Database> homes = key.values().stream() // creates their databases, so that these are locked too
+                    .map(value -> new Database(databases.get(value.database()), value.database()))
                     .toList();
-            NamedSlots.locked(databases, List.of(key.name()), all -> {
-                all.forEach(keyspace -> KeyState.put(keyspace.slotOf(name), stored, null, Entry.NO_EXPIRY));
+            named.locked(List.of(key.name()), slots -> {
+                WriteApplier.displaceReaders(slots);
+                named.forEachEntry(key.name(), (slot, entry) -> KeyState.put(slot, entry.key(), null, Entry.NO_EXPIRY));
                 for (int i = 0; i < homes.size(); i++) {
-                    KeyState.put(
-                            homes.get(i),
-                            stored,
-                            values.get(i),
-                            key.values().get(i).expireAtMs());
+                    store(homes.get(i), key.name().bytes(), key.values().get(i), values.get(i));
                 }
                 suspects.repaired(key.name());
                 log.markClean(key.name());
             });
+        }
+
+        private static void store(Database home, byte[] name, LogRecord.ValueHeader header, Object value) {
+            Slot slot = home.keyspace().slotOf(name);
+            slot.position().sequence(slot.position().sequence(), header.version()); // later writes must be newer
+            new KeyState(home.keyOf(name), header.version(), header.expireAtMs(), value, false).applyTo(slot);
         }
     }
 }

@@ -9,6 +9,7 @@ import dev.rondo.server.datatype.Value;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.ValueView;
 import dev.rondo.server.rdb.RdbWriter;
@@ -25,6 +26,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +55,7 @@ final class RepairSender {
     private record Answer(long offset, Set<Key> names) {}
 
     private final Databases databases;
+    private final NamedSlots named;
     private final GroupLog log;
     private final Map<NodeId, byte[]> requests = new LinkedHashMap<>(); // the last one of each node; guarded by this
     private final Map<NodeId, Answer> answers = new HashMap<>(); // the last one for each node, in this term
@@ -63,8 +66,9 @@ final class RepairSender {
 
     private final LongAdder sentBytes = new LongAdder();
 
-    RepairSender(Databases databases, GroupLog log) {
-        this.databases = databases;
+    RepairSender(GroupKeys keys, GroupLog log) {
+        this.databases = keys.databases();
+        this.named = new NamedSlots(keys);
         this.log = log;
     }
 
@@ -82,7 +86,7 @@ final class RepairSender {
         return from == null ? null : Map.entry(from, requireNonNull(requests.remove(from)));
     }
 
-    /** Begins the next answer, unless one is under way. No script may run. */
+    /** Begins the next answer, unless one is under way. Must run between scripts. */
     void begin() {
         LeaderTerm serving = log.term();
         if (serving != term) {
@@ -118,7 +122,13 @@ final class RepairSender {
         // Replicas often need the same keys, and each one reads all answers.
         answers.values().stream().filter(each -> each.offset > reached).forEach(each -> names.removeAll(each.names));
         if (!names.isEmpty()) {
-            NamedSlots.locked(databases, names, all -> append(serving, freeze(names)));
+            named.locked(names, slots -> {
+                // The replica asks again for the keys of a slot that a script is changing.
+                Set<Integer> inUse =
+                        slots.stream().filter(Slot::isHalfDone).map(Slot::index).collect(Collectors.toSet());
+                names.removeIf(name -> inUse.contains(KeySlot.of(name.bytes())));
+                append(serving, freeze(names));
+            });
             answers.put(from, new Answer(log.offset(), names));
             if (!unsent.isEmpty()) {
                 log.limitWrites(databases.memory().policy().maxWrittenDuringRepairBytes());
@@ -126,15 +136,17 @@ final class RepairSender {
         }
     }
 
-    private byte[] freeze(Set<Key> names) {
+    private RecordWriter freeze(Set<Key> names) {
         List<LogRecord.KeyHeader> keys = new ArrayList<>();
         LongAdder copiedBytes = new LongAdder();
         for (Iterator<Key> rest = names.iterator(); rest.hasNext() && copiedBytes.sum() < MAX_COPIED_BYTES; ) {
             LogRecord.KeyHeader key = new LogRecord.KeyHeader(rest.next(), new ArrayList<>());
             keys.add(key);
-            NamedSlots.forEachEntry(databases, key.name(), (slot, entry) -> {
+            named.forEachEntry(key.name(), (slot, entry) -> {
                 long bytes = Footprint.of(entry);
-                key.values().add(new LogRecord.ValueHeader(slot.database(), entry.expireAtMs(), bytes));
+                key.values()
+                        .add(new LogRecord.ValueHeader(
+                                slot.database() + entry.prefix(), entry.version(), entry.expireAtMs(), bytes));
                 FrozenValue frozen = new FrozenValue(slot, entry.value());
                 copiedBytes.add(frozen.shared == null ? bytes : 0);
                 unsent.add(frozen);
@@ -160,17 +172,17 @@ final class RepairSender {
         }
     }
 
-    private void append(LeaderTerm serving, byte[] record) {
+    private void append(LeaderTerm serving, RecordWriter record) {
         log.append(serving, record);
-        sentBytes.add(record.length);
+        sentBytes.add(record.contentBytes());
     }
 
     long sentBytes() {
         return sentBytes.sum();
     }
 
-    private byte[] nextRecord() {
-        RecordWriter record = LogRecord.begin(new RecordWriter(), LogRecord.PIECES);
+    private RecordWriter nextRecord() {
+        RecordWriter record = LogRecord.begin(LogRecord.PIECES);
         RdbWriter piece = RdbWriter.uncompressed();
         while (record.size() < RECORD_BYTES && !unsent.isEmpty()) {
             piece.reset();
@@ -180,7 +192,7 @@ final class RepairSender {
                 unsent.remove().close();
             }
         }
-        return record.content();
+        return record;
     }
 
     /** Gives up the present answer. */

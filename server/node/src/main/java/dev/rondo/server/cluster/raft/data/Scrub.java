@@ -8,7 +8,6 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * keys to the log, under the locks of their slots. A replica compares them with its own keys at that place in the log.
  * A pass goes through all databases. The next one begins only after a write, so an idle server rests.
  *
- * <p>The methods run one at a time, and {@link #step} while no script runs. Any thread may call {@link #isDue}.
+ * <p>The methods run one at a time, and {@link #step} between scripts. Any thread may call {@link #isDue}.
  */
 final class Scrub {
     // The limits of one step. It holds its locks for about a millisecond.
@@ -41,6 +40,7 @@ final class Scrub {
 
     private static final Logger logger = LoggerFactory.getLogger(Scrub.class);
 
+    private final GroupKeys keys;
     private final Databases databases;
     private final GroupLog log;
     private final SuspectKeys suspects;
@@ -61,8 +61,10 @@ final class Scrub {
 
     private final Map<Slot, Search> searches = new HashMap<>();
 
-    Scrub(Databases databases, GroupLog log, SuspectKeys suspects) {
-        this.databases = databases;
+    Scrub(GroupKeys keys, GroupLog log, SuspectKeys suspects) {
+        this.keys = keys;
+        this.databases = keys.databases();
+        this.nextSlot = keys.firstSlot();
         this.log = log;
         this.suspects = suspects;
     }
@@ -79,23 +81,27 @@ final class Scrub {
     }
 
     private boolean isAtStart() {
-        return database == 0 && nextSlot == 0 && cursor == 0;
+        return database == 0 && nextSlot == keys.firstSlot() && cursor == 0;
     }
 
-    /** Appends the next digests. */
+    /** Appends the next digests, unless a script is changing their slots. */
     void step(LeaderTerm term) {
-        restingOffset = (isAtStart() ? log.offset() : restingOffset) + 1;
+
         List<Slot> slots = nextSlots();
         SlotLocks locks = new SlotLocks();
         slots.forEach(locks::add);
         locks.lock();
         try {
+            if (slots.stream().anyMatch(Slot::isHalfDone)) {
+                return;
+            }
+            restingOffset = (isAtStart() ? log.offset() : restingOffset) + 1;
             log.append(term, list(slots).encode());
         } finally {
             locks.unlock();
         }
-        if (nextSlot == KeySlot.SLOTS) {
-            nextSlot = 0;
+        if (nextSlot == keys.endSlot()) {
+            nextSlot = keys.firstSlot();
             database = databases.existing().stream()
                     .mapToInt(Keyspace::database)
                     .filter(number -> number > database)
@@ -109,10 +115,10 @@ final class Scrub {
     private List<Slot> nextSlots() {
         List<Slot> all = databases.get(database).slots();
         int end = nextSlot;
-        for (long keys = 0, bytes = 0; end < Math.min(all.size(), nextSlot + MAX_SLOTS); end++) {
-            keys += all.get(end).size();
+        for (long count = 0, bytes = 0; end < Math.min(keys.endSlot(), nextSlot + MAX_SLOTS); end++) {
+            count += all.get(end).size();
             bytes += all.get(end).bytes();
-            if (keys >= MAX_KEYS || bytes >= MAX_HASHED_BYTES) {
+            if (count >= MAX_KEYS || bytes >= MAX_HASHED_BYTES) {
                 break;
             }
         }
@@ -144,12 +150,12 @@ final class Scrub {
         }
 
         void add(Entry entry) {
-            byte[] name = entry.name();
+            byte[] key = entry.key();
             long bytes = bytesOf(entry);
             boolean hasContent = bytes <= MAX_HASHED_BYTES;
-            nameBytes += name.length;
-            if (name.length <= MAX_NAME_BYTES) {
-                keys.add(new LogRecord.KeyDigest(name, hasContent, digestOf(entry, hasContent)));
+            nameBytes += key.length;
+            if (key.length <= MAX_NAME_BYTES) {
+                keys.add(new LogRecord.KeyDigest(key, hasContent, digestOf(entry, hasContent)));
                 hashedBytes += hasContent ? bytes : 0;
             }
         }
@@ -175,9 +181,9 @@ final class Scrub {
     // ---- a replica ----
 
     void compare(LogRecord.Digests digests) {
-        Keyspace keyspace = databases.get(digests.database());
+        Keyspace keyspace = databases.get(digests.keyspace());
         Map<Integer, List<LogRecord.KeyDigest>> bySlot =
-                digests.keys().stream().collect(Collectors.groupingBy(key -> KeySlot.of(key.name())));
+                digests.keys().stream().collect(Collectors.groupingBy(key -> StoredKey.slotOf(key.key())));
         for (int i = 0; i < digests.slotSizes().size(); i++) {
             Slot slot = keyspace.slot(digests.firstSlot() + i);
             slot.lock();
@@ -191,17 +197,17 @@ final class Scrub {
         }
     }
 
-    private void compare(Slot slot, int size, List<LogRecord.KeyDigest> keys) {
+    private void compare(Slot slot, int size, List<LogRecord.KeyDigest> listed) {
         int missing = 0;
-        for (LogRecord.KeyDigest key : keys) {
-            Entry entry = slot.find(StoredKey.of(0, key.name()));
+        for (LogRecord.KeyDigest key : listed) {
+            Entry entry = slot.find(key.key());
             missing += entry == null ? 1 : 0;
             if (entry == null || digestOf(entry, key.hasContent()) != key.digest()) {
-                suspects.differs(key.name());
+                suspects.differs(StoredKey.nameOf(key.key()));
             }
         }
         if (slot.size() + missing > size) {
-            findSurplus(slot, keys, keys.size() == size);
+            findSurplus(slot, listed, listed.size() == size);
         } else {
             searches.remove(slot);
         }
@@ -209,8 +215,8 @@ final class Scrub {
 
     /** Suspects some keys that the primary has not listed. In a large slot, most of them turn out to be right. */
     private void findSurplus(Slot slot, List<LogRecord.KeyDigest> listed, boolean isWholeSlot) {
-        Set<Key> known = listed.stream().map(key -> new Key(key.name())).collect(Collectors.toSet());
-        List<byte[]> names = new ArrayList<>();
+        Set<Key> known = listed.stream().map(key -> new Key(key.key())).collect(Collectors.toSet());
+        List<byte[]> found = new ArrayList<>();
         if (!isWholeSlot && !searches.containsKey(slot)) {
             suspects.hasSurplus(slot);
         }
@@ -219,12 +225,12 @@ final class Scrub {
         do {
             next = slot.scan(next, entry -> {
                 if (isWholeSlot || search.triesLarge || bytesOf(entry) <= Quarantine.MAX_KEPT_BYTES) {
-                    names.add(entry.name());
+                    found.add(entry.key());
                 }
             });
-        } while (next != 0 && names.size() < 2 * MAX_KEYS);
+        } while (next != 0 && found.size() < 2 * MAX_KEYS);
         searches.put(slot, new Search(next, search.triesLarge || next == 0));
-        names.removeIf(name -> known.contains(new Key(name)));
-        names.forEach(isWholeSlot ? suspects::differs : suspects::mayDiffer);
+        found.removeIf(key -> known.contains(new Key(key)));
+        found.stream().map(StoredKey::nameOf).forEach(isWholeSlot ? suspects::differs : suspects::mayDiffer);
     }
 }

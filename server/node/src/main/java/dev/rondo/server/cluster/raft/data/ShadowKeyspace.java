@@ -17,8 +17,11 @@ import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import dev.rondo.server.rdb.ValueSkipper;
 import dev.rondo.server.replication.digest.SlotDigest;
-import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.replication.protocol.Effect;
+import dev.rondo.server.replication.protocol.EffectsRecord;
+import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.ScriptCache;
 import java.util.BitSet;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -88,7 +91,7 @@ public final class ShadowKeyspace {
         private final Databases server;
         private final Databases shadow;
         private final Supplier<CommandTable> commands;
-        private final RecordWriter writer = new RecordWriter();
+
         private final WriteApplier applier;
         private final AtomicLong sweepCreditBytes = new AtomicLong();
 
@@ -96,9 +99,10 @@ public final class ShadowKeyspace {
             this.server = server;
             this.shadow = new Databases(server.runtime(), server.count(), Slot.Role.PRIMARY, server.types());
             this.commands = commands;
-            GroupLog log = new GroupLog(shadow, commands);
+            GroupKeys keys = new WholeKeyspace(shadow, commands, new CommandStats(0), new ScriptCache());
+            GroupLog log = new GroupLog(keys, commands, state -> {});
             log.loaded(0);
-            this.applier = new WriteApplier(shadow, commands, new CommandStats(0), log, new Quarantine(shadow));
+            this.applier = new WriteApplier(keys, commands, log, new Quarantine(shadow));
         }
 
         @Override
@@ -107,13 +111,15 @@ public final class ShadowKeyspace {
                 try {
                     check(!effects.isIncomplete(), "a fault has aborted a command");
                     long replayedAtMs = nowMs % 2 == 0 ? nowMs + REPLAY_DELAY_MS : nowMs;
-                    LogRecord.Unit unit =
-                            (LogRecord.Unit) LogRecord.decode(LogRecord.encode(writer, effects, replayedAtMs));
-                    WriteApplier.Damage damage = applier.apply(unit);
+                    byte[] bytes = new byte[EffectsRecord.sizeOf(effects, replayedAtMs)];
+                    EffectsRecord.encode(effects, replayedAtMs, bytes, 0);
+                    RecordReader fields = new RecordReader(bytes, 0, bytes.length);
+                    EffectsRecord write = EffectsRecord.read(fields.slot(), fields);
+                    WriteApplier.Damage damage = applier.apply(write);
                     if (damage != null) {
                         throw new AssertionError(damage.failure());
                     }
-                    for (LogRecord.Effect effect : unit.effects()) {
+                    for (Effect effect : write.effects()) {
                         compareKeys(effect);
                     }
                 } catch (RuntimeException | RdbFormatException | AssertionError e) {
@@ -162,7 +168,7 @@ public final class ShadowKeyspace {
             }
         }
 
-        private void compareKeys(LogRecord.Effect effect) throws RdbFormatException {
+        private void compareKeys(Effect effect) throws RdbFormatException {
             CommandSpec spec = requireNonNull(commands.get().named(effect.command()));
             int other = spec.hasOtherDatabase() ? spec.otherDatabase(effect.command()) : -1;
             for (byte[] key : spec.keysOrNone(effect.command())) {

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft.data;
 
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
@@ -34,14 +35,16 @@ final class SuspectKeys {
     private static final int MAX_ANNOUNCED_BYTES = 1 << 20;
     private static final Logger logger = LoggerFactory.getLogger(SuspectKeys.class);
 
+    private final GroupKeys keys;
     private final Databases databases;
     private final Set<Key> names = ConcurrentHashMap.newKeySet();
     private final LongAdder failedRecords = new LongAdder();
     private final LongAdder differences = new LongAdder();
     private final LongAdder repaired = new LongAdder();
 
-    SuspectKeys(Databases databases) {
-        this.databases = databases;
+    SuspectKeys(GroupKeys keys) {
+        this.keys = keys;
+        this.databases = keys.databases();
     }
 
     /** A live view. */
@@ -103,7 +106,11 @@ final class SuspectKeys {
     /** Keeps exactly the quarantined keys. A checkpoint does not say whether the other nodes have their values. */
     void reset() {
         Set<Key> quarantined = new HashSet<>();
-        new Quarantine(databases).forEach((slot, entry) -> quarantined.add(new Key(entry.name())));
+        new Quarantine(databases).forEach((slot, entry) -> {
+            if (keys.has(slot.index())) {
+                quarantined.add(new Key(entry.name()));
+            }
+        });
         names.addAll(quarantined);
         names.retainAll(quarantined);
     }
@@ -116,7 +123,7 @@ final class SuspectKeys {
         for (int i = 0;
                 i < MAX_ANNOUNCED_KEYS && bytes.sum() < MAX_ANNOUNCED_BYTES && rest.hasNext() && log.term() != null;
                 i++) {
-            NamedSlots.forEachEntry(databases, rest.next(), (slot, entry) -> {
+            new NamedSlots(keys).forEachEntry(rest.next(), (slot, entry) -> {
                 if (Quarantine.valueOf(entry) != null) {
                     Effects restore = restoreOf(slot, entry);
                     log.append(restore, nowMs);
@@ -144,7 +151,7 @@ final class SuspectKeys {
         };
         Effects effects = new Effects();
         effects.begin(slot);
-        effects.add(0, command, slot.database());
+        effects.add(entry.version(), DatabaseEffects.of(entry.prefix(), command), slot.database());
         return effects;
     }
 

@@ -2,7 +2,6 @@ package dev.rondo.server.cluster.raft.group;
 
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.keyspace.Slot;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -93,11 +92,6 @@ public final class ServedGroups {
     /** The present term of a group; null if this node does not serve it. */
     public @Nullable LeaderTerm of(int group) {
         return terms.get(group);
-    }
-
-    /** The present term of the slot's group; null if this node does not serve it. */
-    public @Nullable LeaderTerm of(Slot slot) {
-        return terms.get(SlotGroups.of(slot.index()));
     }
 
     /** A group that this node serves; -1 if there is none. */

@@ -11,9 +11,8 @@ import dev.rondo.raft.node.RaftNode;
 import dev.rondo.raft.wal.GroupStore;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
-import dev.rondo.server.cluster.raft.RaftCommits;
-import dev.rondo.server.cluster.raft.RaftCommitsTest;
-import dev.rondo.server.cluster.raft.SlotStateMachine;
+import dev.rondo.server.cluster.raft.data.RaftCommits;
+import dev.rondo.server.cluster.raft.data.RaftCommitsTest;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
@@ -26,7 +25,6 @@ import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.replication.state.PlainStates;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
@@ -267,15 +265,15 @@ public final class MemoryCluster {
             tick(checkpointer(budget, work::add));
         }
 
-        Checkpointer checkpointer(RaftLogBudget budget, Executor writer) {
+        CheckpointPolicy checkpointer(RaftLogBudget budget, Executor writer) {
             return checkpointer(checkpoints, budget, writer);
         }
 
-        Checkpointer checkpointer(CheckpointFolder target, RaftLogBudget budget, Executor writer) {
-            return new Checkpointer(target, copies, databases, writer, budget, served, () -> nowNs);
+        CheckpointPolicy checkpointer(CheckpointFolder target, RaftLogBudget budget, Executor writer) {
+            return new CheckpointPolicy(target, copies, databases, writer, budget, served, () -> nowNs);
         }
 
-        void tick(Checkpointer checkpointer) {
+        void tick(CheckpointPolicy checkpointer) {
             for (int tick = 0; tick < 2; tick++) { // the first one learns the size of all logs
                 checkpointer.tick(raft, group -> isVoterAway);
                 MemoryCluster.this.run();

@@ -18,9 +18,7 @@ import dev.rondo.raft.wal.GroupStore;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.ClusterClock;
-import dev.rondo.server.cluster.raft.GroupParts;
-import dev.rondo.server.cluster.raft.RaftCommitsTest;
-import dev.rondo.server.cluster.raft.SlotStateMachine;
+import dev.rondo.server.cluster.raft.ReplicatedForm;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
@@ -84,7 +82,7 @@ final class MemoryGroup {
     private long nowNs;
 
     MemoryGroup(Path folder, String commitMode) throws IOException {
-        NodeOptions real = ReplicatedData.optionsFor(commitMode);
+        NodeOptions real = ReplicatedForm.optionsFor(commitMode);
         NodeOptions inMemory = new NodeOptions(1, real.tick(), real.raft(), 0, real.maxUnappliedBytes(), false, true);
         for (int i = 1; i <= 3; i++) {
             nodes.add(new Node(i, folder, inMemory));
@@ -174,7 +172,7 @@ final class MemoryGroup {
         final Scripts scripts = new Scripts(NodeRuntime.system(), () -> fail("no script runs"), false, () -> 0);
         final ServedGroups served = new ServedGroups();
         final PauseGate pauseGate = new PauseGate();
-        final ReplicatedData data;
+        final ReplicatedForm data;
         long commandTimeMs = NOW_MS;
         boolean isCutOff;
         boolean losesLargeMessages;
@@ -200,7 +198,7 @@ final class MemoryGroup {
             CheckpointFolder files = new CheckpointFolder(folder.resolve("node" + number));
             transfers = new CheckpointTransfers(files, this::send, peers::node, () -> nowNs, work::add, file -> true);
             CommandStats stats = new CommandStats(TABLE.size());
-            data = new ReplicatedData(
+            data = new ReplicatedForm(
                     new GroupParts(
                             NodeRuntime.system(),
                             databases,
@@ -214,7 +212,7 @@ final class MemoryGroup {
                             work::add,
                             group -> 2,
                             this),
-                    new ReplicatedData.Commands(
+                    new ReplicatedForm.Commands(
                             () -> TABLE, stats, scripts, pauseGate, new Watchdog(NodeRuntime.system(), () -> 1000)),
                     RaftCommitsTest.RULES,
                     options);

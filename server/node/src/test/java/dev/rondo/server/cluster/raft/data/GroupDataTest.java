@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.UnexplainedRepairs;
-import dev.rondo.server.cluster.raft.RaftCommits;
 import dev.rondo.server.cluster.raft.data.MemoryGroup.Node;
 import dev.rondo.server.cluster.raft.data.MemoryGroup.Reply;
 import dev.rondo.server.commit.WriteProgress;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ReplicatedDataTest {
+class GroupDataTest {
     @TempDir
     Path folder;
 

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SlotsFileTest {
+class CheckpointFileTest {
     private static final long NOW_MS = 1_700_000_000_000L;
 
     @TempDir

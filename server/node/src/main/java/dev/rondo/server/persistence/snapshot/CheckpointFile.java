@@ -14,14 +14,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of all databases at one moment, on their way to an RDB file. The checkpoints of a replicated server are such
- * files. They can be written beside a snapshot. Used by one thread.
+ * The keys of a Raft group at one moment, on their way to an RDB file. A checkpoint can be written beside a snapshot.
+ * Used by one thread.
  */
-public final class KeyspaceFile implements AutoCloseable {
+public final class CheckpointFile implements AutoCloseable {
     private final KeyspaceSnapshot snapshot;
 
     /**
@@ -29,8 +30,22 @@ public final class KeyspaceFile implements AutoCloseable {
      *
      * @param moment runs with every slot locked, and must not block
      */
-    public KeyspaceFile(Databases databases, Runnable moment) {
-        this.snapshot = KeyspaceSnapshot.take(databases, false, moment);
+    private CheckpointFile(KeyspaceSnapshot snapshot) {
+        this.snapshot = snapshot;
+    }
+
+    /**
+     * Takes the keys of a range of slots. Returns null if a script has changed one of them and has not ended, or if
+     * {@code moment} returns false.
+     *
+     * @param endSlot the first slot after the range
+     * @param hasVersions whether the file needs the versions of the keys
+     * @param moment runs with these slots locked, and must not block
+     */
+    public static @Nullable CheckpointFile take(
+            Databases databases, int firstSlot, int endSlot, boolean hasVersions, BooleanSupplier moment) {
+        KeyspaceSnapshot snapshot = KeyspaceSnapshot.ofRange(databases, firstSlot, endSlot, hasVersions, moment);
+        return snapshot == null ? null : new CheckpointFile(snapshot);
     }
 
     /** Writes the file with some auxiliary fields, and returns when it is on disk. */
@@ -55,7 +70,7 @@ public final class KeyspaceFile implements AutoCloseable {
         snapshot.drop();
     }
 
-    /** Fills empty databases from any RDB file, and returns its auxiliary fields. Keeps expired keys. */
+    /** Fills empty slots from any RDB file, and returns its auxiliary fields. Keeps expired keys. */
     public static Function<String, @Nullable String> read(Path file, Databases databases, long nowMs)
             throws IOException {
         try (SnapshotLoader loader = new SnapshotLoader(databases, true, nowMs).quarantiningIn(file);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class CheckpointerTest {
+class CheckpointPolicyTest {
     private static final int MEGABYTE = 1 << 20;
     private static final RaftLogBudget BUDGET = new RaftLogBudget(MEGABYTE);
 
@@ -58,7 +58,7 @@ class CheckpointerTest {
 
     @Test
     void aRestartNeedNotBringBackMuchDeletedData() {
-        Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, Runnable::run);
         for (String[] command : new String[][] {{"SETRANGE", "{t}a", "3000000", "x"}, {"DEL", "{t}a"}}) {
             node.run(command);
             cluster.run();
@@ -71,7 +71,7 @@ class CheckpointerTest {
 
     @Test
     void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
-        Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, Runnable::run);
         fill();
         Path obstacle =
                 node.checkpoints.file(MemoryCluster.GROUP, node.ask(raft -> raft.snapshotAt(raft.commitIndex())));
@@ -91,7 +91,7 @@ class CheckpointerTest {
 
     @Test
     void theLogIsKeptForAVoterThatIsAway() {
-        Checkpointer checkpointer = node.checkpointer(new RaftLogBudget(64 * MEGABYTE), Runnable::run);
+        CheckpointPolicy checkpointer = node.checkpointer(new RaftLogBudget(64 * MEGABYTE), Runnable::run);
         for (int i = 0; i < 3; i++) {
             fill();
         }
@@ -106,7 +106,7 @@ class CheckpointerTest {
     @Test
     void aCheckpointThatGetsNoThreadIsCountedAndRepeatedAfterAPause() {
         AtomicBoolean hasThreads = new AtomicBoolean();
-        Checkpointer checkpointer = node.checkpointer(BUDGET, task -> {
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, task -> {
             if (!hasThreads.get()) {
                 throw new OutOfMemoryError("unable to create native thread");
             }
@@ -127,7 +127,7 @@ class CheckpointerTest {
     @Test
     void leavingTheGroupBeforeTheTurnOfItsCheckpointIsNoFailure() {
         Queue<Runnable> writer = new ArrayDeque<>();
-        Checkpointer checkpointer = node.checkpointer(BUDGET, writer::add);
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, writer::add);
         for (int group = 0; group < 2; group++) { // these come first
             node.found(group);
             node.pad(group, MEGABYTE);
@@ -142,7 +142,7 @@ class CheckpointerTest {
     @Test
     void leavingTheGroupBeforeItsCheckpointCountsIsNoFailure() {
         Queue<Runnable> writer = new ArrayDeque<>();
-        Checkpointer checkpointer = node.checkpointer(BUDGET, writer::add);
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, writer::add);
         fill();
         node.tick(checkpointer);
         writer.remove().run();
@@ -174,7 +174,7 @@ class CheckpointerTest {
 
     @Test
     void aGroupWithALargeCheckpointGetsTheNextOneLater() {
-        Checkpointer checkpointer = node.checkpointer(new RaftLogBudget(1024L * MEGABYTE), Runnable::run);
+        CheckpointPolicy checkpointer = node.checkpointer(new RaftLogBudget(1024L * MEGABYTE), Runnable::run);
         String noise = new Random(1) // LZF can't compress it
                 .ints(MEGABYTE, '0', 'z')
                 .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
@@ -204,7 +204,7 @@ class CheckpointerTest {
         try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("closed.zip"), Map.of("create", "true"))) {
             closed = new CheckpointFolder(Files.createDirectory(zip.getPath("checkpoints")));
         }
-        Checkpointer checkpointer = node.checkpointer(closed, BUDGET, Runnable::run);
+        CheckpointPolicy checkpointer = node.checkpointer(closed, BUDGET, Runnable::run);
         fill();
         node.tick(checkpointer);
         node.tick(checkpointer);
@@ -213,7 +213,7 @@ class CheckpointerTest {
 
     @Test
     void writesAreRefusedWhileAScriptPreventsTheCheckpointOfALargeLog() {
-        Checkpointer checkpointer = node.checkpointer(BUDGET, Runnable::run);
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, Runnable::run);
         fill();
         IdleScript script = new IdleScript();
         node.commands.begin(script, 1, "SET", "{t}b", "1");
@@ -227,7 +227,7 @@ class CheckpointerTest {
 
     @Test
     void writesAreRefusedOnlyIfTheCheckpointOfALargeLogTakesLong() {
-        Checkpointer checkpointer = node.checkpointer(BUDGET, neverRun -> {});
+        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, neverRun -> {});
         fill();
         node.tick(checkpointer);
         assertFalse(refusesWrites());

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.raft;
+package dev.rondo.server.cluster.raft.data;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -18,7 +18,6 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.protocol.SlotChangeCodec;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
 import java.util.concurrent.TimeUnit;

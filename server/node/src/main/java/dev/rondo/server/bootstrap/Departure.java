@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.ThreadOptions;
-import dev.rondo.server.cluster.GracefulLeave;
+import dev.rondo.server.cluster.shard.GracefulLeave;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;

@@ -23,7 +23,7 @@ import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.GracefulLeave;
+import dev.rondo.server.cluster.shard.GracefulLeave;
 import dev.rondo.server.cluster.commands.ClusterCommands;
 import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.cluster.commands.RondoCommands;

@@ -5,7 +5,7 @@ import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.DiskWatch;
+import dev.rondo.server.cluster.stream.DiskWatch;
 import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;

@@ -12,7 +12,7 @@ import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.GracefulLeave;
+import dev.rondo.server.cluster.shard.GracefulLeave;
 import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;

@@ -1,4 +1,8 @@
 package dev.rondo.server.cluster;
+import dev.rondo.server.cluster.shard.WriteAllowances;
+import dev.rondo.server.cluster.shard.ReplicaLag;
+import dev.rondo.server.cluster.stream.DiskWatch;
+import dev.rondo.server.cluster.stream.LeaseRenewal;
 
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;

@@ -1,4 +1,5 @@
 package dev.rondo.server.cluster;
+import dev.rondo.server.cluster.shard.WriteAllowances;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;

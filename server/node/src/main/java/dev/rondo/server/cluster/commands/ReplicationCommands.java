@@ -6,7 +6,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.ReplicaLag;
+import dev.rondo.server.cluster.shard.ReplicaLag;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;

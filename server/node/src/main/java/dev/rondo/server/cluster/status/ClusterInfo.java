@@ -2,7 +2,7 @@ package dev.rondo.server.cluster.status;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.ReplicaLag;
+import dev.rondo.server.cluster.shard.ReplicaLag;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.keyspace.Keyspace;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.shard;
 
 import static dev.rondo.server.memory.EvictionPolicy.ALLKEYS_LRU;
 import static dev.rondo.server.memory.EvictionPolicy.NOEVICTION;

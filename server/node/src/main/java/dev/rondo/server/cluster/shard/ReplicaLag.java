@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.shard;
 
 import dev.rondo.membership.Member;
 

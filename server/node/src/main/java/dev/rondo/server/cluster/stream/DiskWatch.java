@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.stream;
 
 import dev.rondo.membership.MemberState;
 import dev.rondo.server.persistence.aof.file.AofFailure;

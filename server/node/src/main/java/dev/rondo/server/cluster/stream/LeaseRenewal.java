@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.stream;
 
 import dev.rondo.runtime.Agent;
 import dev.rondo.runtime.NodeRuntime;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.stream;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

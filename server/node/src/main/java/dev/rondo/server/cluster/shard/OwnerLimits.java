@@ -1,8 +1,8 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.shard;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.cluster.EvictionShares.Holding;
+import dev.rondo.server.cluster.shard.EvictionShares.Holding;
 import dev.rondo.server.keyspace.EvictionRequests;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.memory.MemoryLimits.Evictors;

@@ -1,4 +1,5 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.shard;
+import dev.rondo.server.cluster.ClusterService;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.shard;
 
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.keyspace.KeyCounts;

@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster;
+package dev.rondo.server.cluster.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

@@ -1,10 +1,10 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.pubsub.Broker;
-import dev.rondo.server.replication.Replication;
+import dev.rondo.server.replication.stream.PublishedMessages;
 
 /** Takes the messages that clients have published on other nodes. */
-record ClusterMessages(Broker broker) implements Replication.MessageSink {
+record ClusterMessages(Broker broker) implements PublishedMessages.Sink {
 
     @Override
     public void published(byte[] channel, byte[] message) {

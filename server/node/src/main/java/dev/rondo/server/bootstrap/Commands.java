@@ -1,5 +1,14 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.commands.ClusterCommands;
+import dev.rondo.server.cluster.commands.ReplicationCommands;
+import dev.rondo.server.cluster.commands.RondoCommands;
+import dev.rondo.server.cluster.commands.SafetyCommands;
+import dev.rondo.server.cluster.commands.ShardAdmin;
+import dev.rondo.server.cluster.commands.SlotAdmin;
+import dev.rondo.server.cluster.safety.SafetyCheck;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.RedisModule;
@@ -20,12 +29,16 @@ import dev.rondo.server.command.connection.TransactionCommands;
 import dev.rondo.server.command.migrate.MigrateCommand;
 import dev.rondo.server.command.script.FunctionCommands;
 import dev.rondo.server.command.script.ScriptCommands;
+import dev.rondo.server.commit.WriteProgress;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.gateway.LinkCommands;
 import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.generic.PieceCommands;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** All commands of a node, by family. */
 public final class Commands {
@@ -81,6 +94,42 @@ public final class Commands {
         all.addAll(new LatencyCommands(parts).commands());
         all.addAll(new ScriptCommands(parts.scripts(), parts.shared()).commands());
         all.addAll(new FunctionCommands(parts.scripts(), parts.shared()).commands());
+        return all;
+    }
+
+    /**
+     * CLUSTER and RONDO. A single server has no {@code cluster} and no {@code check}, and only shards have {@code
+     * shards}.
+     */
+    static List<CommandSpec> ofCluster(
+            CoreParts core,
+            @Nullable ClusterService cluster,
+            @Nullable ShardService shards,
+            @Nullable SafetyCheck check,
+            List<CommandSpec> ofRondo) {
+        SafetyCommands safety = cluster == null || check == null ? null : new SafetyCommands(cluster, check);
+        SlotAdmin slots = shards == null ? SlotAdmin.UNSHARDED : new ShardAdmin(shards);
+        List<CommandSpec> all = new ArrayList<>(new ClusterCommands(
+                        shards, safety, () -> core.node().observers().load().slots())
+                .commands());
+        all.addAll(new RondoCommands(cluster, safety, slots, core.config, ofRondo).commands());
+        return all;
+    }
+
+    /** WAIT, WAITAOF and ROLE. They count the replicas of {@code shards}, or else those of {@code log}. */
+    static List<CommandSpec> ofReplicas(
+            CoreParts core, @Nullable ShardService shards, WriteProgress.@Nullable Source log) {
+        ReplicationCommands commands = new ReplicationCommands(shards, new AofSyncState(core.storage));
+        if (log != null) {
+            commands.waitFor(log);
+        }
+        return commands.commands(core.config.get(Config.COMMIT_MODE));
+    }
+
+    /** Adds the subcommands of RONDO that other nodes use on their links to this one. */
+    static List<CommandSpec> withLinks(NodeParts parts, List<CommandSpec> ofRondo) {
+        List<CommandSpec> all = new ArrayList<>(new LinkCommands(parts).subcommands());
+        all.addAll(ofRondo);
         return all;
     }
 }

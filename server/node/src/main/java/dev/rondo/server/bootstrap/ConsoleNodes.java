@@ -62,9 +62,9 @@ final class ConsoleNodes implements Nodes {
         }
         List<NodeAddress> nodes = new ArrayList<>();
         nodes.add(new NodeAddress(self, own, null));
-        GatewayTopology topology = new GatewayTopology(cluster);
-        others.forEach((name, member) ->
-                nodes.add(new NodeAddress(name, tls.endpointOf(member), topology.transportTo(member))));
+
+        others.forEach(
+                (name, member) -> nodes.add(new NodeAddress(name, tls.endpointOf(member), cluster.linkTo(member))));
         return nodes;
     }
 

@@ -1,13 +1,10 @@
 package dev.rondo.server.bootstrap;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.ThreadOptions;
-import dev.rondo.server.cluster.shard.GracefulLeave;
-import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.config.Config;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,9 +17,7 @@ final class Departure {
     private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
     private final NodeRuntime runtime;
-    private final @Nullable RaftCluster raft; // null in the other commit modes
-    private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
-    private final LongSupplier leaveTimeoutMs;
+
     private final Runnable stop;
     /** Stands for the newest request. Changed under the monitor of this. */
     private volatile @Nullable Object newest;
@@ -30,16 +25,8 @@ final class Departure {
     private volatile boolean wantsRestart;
     private boolean isOverruled; // guarded by this
 
-    Departure(
-            NodeRuntime runtime,
-            @Nullable RaftCluster raft,
-            @Nullable GracefulLeave gracefulLeave,
-            LongSupplier leaveTimeoutMs,
-            Runnable stop) {
+    Departure(NodeRuntime runtime, Runnable stop) {
         this.runtime = runtime;
-        this.raft = raft;
-        this.gracefulLeave = gracefulLeave;
-        this.leaveTimeoutMs = leaveTimeoutMs;
         this.stop = stop;
     }
 
@@ -56,30 +43,30 @@ final class Departure {
         isOverruled = true;
     }
 
-    void restart(boolean isForced) {
-        depart(() -> isForced || raft != null || requireNonNull(gracefulLeave).handOverAll(), true);
+    void restart(ClusterNode node, boolean isForced) {
+        depart(node, () -> isForced || node.replicator().prepareRestart(), true);
     }
 
-    void leave(boolean isForced) {
-        depart(() -> retire(isForced), false);
+    void leave(ClusterNode node, boolean isForced) {
+        depart(node, () -> retire(node, isForced), false);
     }
 
-    private boolean retire(boolean isForced) {
-        GracefulLeave handover = requireNonNull(gracefulLeave);
-        long timeoutMs = isForced ? leaveTimeoutMs.getAsLong() : Long.MAX_VALUE;
-        boolean isFree = raft != null ? raft.retire(timeoutMs) : handover.leave(timeoutMs);
+    private static boolean retire(ClusterNode node, boolean isForced) {
+
+        long timeoutMs = isForced ? TimeUnit.SECONDS.toMillis(node.config.get(Config.LEAVE_TIMEOUT)) : Long.MAX_VALUE;
+        boolean isFree = node.replicator().retire(timeoutMs);
         if (!isFree && isForced) {
             log.warn("The node is forced to leave while slots depend on it");
-            handover.hurry();
+            node.skipHandover();
         }
         return isFree || isForced;
     }
 
     /** Runs a handover on a new thread. The node stops if it returns true, and otherwise takes its places back. */
-    private synchronized void depart(BooleanSupplier handover, boolean restarts) {
+    private synchronized void depart(ClusterNode node, BooleanSupplier handover, boolean restarts) {
         Object request = new Object();
         runtime.spawn(ThreadOptions.keepingJvm("leave"), () -> {
-            if (end(request, handover.getAsBoolean(), restarts)) {
+            if (end(node, request, handover.getAsBoolean(), restarts)) {
                 stop.run();
             }
         });
@@ -87,7 +74,7 @@ final class Departure {
     }
 
     /** Returns whether the caller must stop the node. A newer request, or a stop, overrules the caller's request. */
-    private synchronized boolean end(Object request, boolean mayStop, boolean restarts) {
+    private synchronized boolean end(ClusterNode node, Object request, boolean mayStop, boolean restarts) {
         if (isOverruled || !request.equals(newest)) {
             return false;
         }
@@ -96,11 +83,7 @@ final class Departure {
             return true;
         }
         log.warn("The node stays in the cluster, because slots still depend on it");
-        if (raft != null) {
-            raft.stay();
-        } else {
-            requireNonNull(gracefulLeave).stay();
-        }
+        node.replicator().stay();
         newest = null;
         return false;
     }

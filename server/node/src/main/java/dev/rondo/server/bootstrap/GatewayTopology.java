@@ -1,11 +1,9 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.gateway.Topology;
 import dev.rondo.server.net.ChannelOpener;
-import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
 import java.util.BitSet;
 import java.util.Collection;
@@ -13,59 +11,59 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster of this node, as its gateway sees it. */
-record GatewayTopology(ClusterService cluster) implements Topology {
+record GatewayTopology(ShardService shards) implements Topology {
     @Override
     public Member self() {
-        return cluster.self();
+        return shards.cluster().self();
     }
 
     @Override
     public @Nullable Member ownerOf(int slot) {
-        return cluster.servedBy(slot);
+        return shards.clientRouting().servedBy(slot);
     }
 
     @Override
     public List<Member> members() {
-        return cluster.reachable();
+        return shards.cluster().reachable();
     }
 
     @Override
     public Collection<Member> knownMembers() {
-        return cluster.known();
+        return shards.cluster().known();
     }
 
     @Override
     public void noteClient() {
-        cluster.claims().noteClient();
+        shards.claims().noteClient();
     }
 
     @Override
     public boolean hasFormerSlots() {
-        return cluster.formerSlots().count() > 0;
+        return shards.formerSlots().count() > 0;
     }
 
     @Override
     public boolean isFormerWithoutCopy(int slot) {
-        return cluster.formerSlots().hasWithoutCopy(slot);
+        return shards.formerSlots().hasWithoutCopy(slot);
     }
 
     @Override
     public BitSet servedAndFormerSlots() {
-        return cluster.formerSlots().withServed();
+        return shards.formerSlots().withServed();
     }
 
     @Override
     public boolean lacksSlots() {
-        return cluster.formerSlots().timeoutNs() > 0 && cluster.clientRouting().lacksSlots();
+        return shards.formerSlots().timeoutNs() > 0 && shards.clientRouting().lacksSlots();
     }
 
     @Override
     public Transport transport() {
-        return cluster.transport();
+        return shards.cluster().transport();
     }
 
     @Override
     public ChannelOpener transportTo(Member member) {
-        return cluster.transport().opener(Identity.of(member), Purpose.GATEWAY);
+        return shards.cluster().linkTo(member);
     }
 }

@@ -1,11 +1,13 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.cluster.raft.RaftCluster;
+import dev.rondo.server.cluster.raft.ReplicatedForm;
+import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.group.Group;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
@@ -17,12 +19,17 @@ import dev.rondo.server.relay.PrimaryRouter;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.relay.sentinel.Sentinel;
 import dev.rondo.server.transport.Transport;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Puts together what clients of a replicated server meet: the relay, the roles of the nodes, and the sentinel. */
-final class GroupPorts {
+final class GroupPorts implements ClientPorts {
     private static final long TICK_MS = 200;
 
+    private final ClusterNode node;
+    private final ReplicatedForm form;
+    private final RaftCluster raft;
+    private final NodeParts parts;
     private final Group group;
     private final Transport transport;
     private final Config config;
@@ -30,40 +37,48 @@ final class GroupPorts {
     private final PrimaryRouter router;
     private final RoleCommands role;
 
-    GroupPorts(
-            NodeRuntime runtime,
-            Group group,
-            Transport transport,
-            Config config,
-            Housekeeping housekeeping,
-            PrimaryRole primaryRole) {
-        this.group = group;
-        this.transport = transport;
-        this.config = config;
-        this.housekeeping = housekeeping;
-        this.router = new PrimaryRouter(runtime, group, transport, config, housekeeping);
+    GroupPorts(ClusterNode node, ReplicatedForm form, RaftCluster raft, NodeParts parts, PrimaryRole primaryRole) {
+        this.node = node;
+        this.form = form;
+        this.raft = raft;
+        this.parts = parts;
+        this.group = form.group();
+        this.transport = node.cluster.transport();
+        this.config = node.config;
+        this.housekeeping = node.core.housekeeping;
+        this.router = new PrimaryRouter(parts.runtime(), group, transport, config, housekeeping);
         this.role = new RoleCommands(group, router, primaryRole);
     }
 
-    /** See {@link RoleCommands#adapt}. */
-    CommandSpec adapt(CommandSpec spec) {
-        return role.adapt(spec);
+    @Override
+    public void complete(List<CommandSpec> commands, List<CommandSpec> ofRondo, @Nullable SafetyCheck safety) {
+        commands.addAll(Commands.ofCluster(node.core, node.cluster, null, safety, Commands.withLinks(parts, ofRondo)));
+        commands.addAll(Commands.ofReplicas(node.core, null, form.writes()));
+        commands.replaceAll(role::adapt);
     }
 
-    RequestHandler newHandler(Node node) {
-        return router.newHandler(node);
+    @Override
+    public RequestHandler newHandler() {
+        return router.newHandler(node.core.node());
     }
 
-    /** See {@link PrimaryRouter#outage}. */
-    @Nullable String outage() {
-        return router.outage();
+    /** Relayed requests take the same links as Raft's entries. */
+    @Override
+    public @Nullable String outage() {
+        String linkFault = raft.linkFault();
+        return linkFault != null ? linkFault : router.outage();
     }
 
-    /** Must be called before the listener binds its ports. */
-    void open(Listener listener, Node node, Info info) {
+    @Override
+    public void open(Listener listener) {
+        Info info = parts.info();
+        info.add(InfoSection.of("Cluster", text -> text.field("cluster_enabled", false)
+                .field("cluster_version", node.cluster.version().number())));
+        raft.status().addTo(info);
+        node.acceptLinks(listener);
         router.start(listener);
         housekeeping.every(TICK_MS, router::tick);
-        info.add(replication(listener, node, false)).replaceAtReplicaPort(replication(listener, node, true));
+        info.add(replication(listener, false)).replaceAtReplicaPort(replication(listener, true));
         int port = config.get(Config.SENTINEL_PORT);
         if (port > 0) {
             int announced = config.get(Config.ANNOUNCE_SENTINEL_PORT);
@@ -71,12 +86,12 @@ final class GroupPorts {
             Sentinel sentinel = new Sentinel(group, transport, role, config);
             group.whenChanged(sentinel::refresh);
             housekeeping.every(TICK_MS, sentinel::refresh);
-            listener.alsoOn(port, () -> sentinel.newHandler(node));
+            listener.alsoOn(port, () -> sentinel.newHandler(node.core.node()));
         }
     }
 
-    private InfoSection replication(Listener listener, Node node, boolean isAtReplicaPort) {
-        CommitStats commits = node.commitMode().stats();
+    private InfoSection replication(Listener listener, boolean isAtReplicaPort) {
+        CommitStats commits = node.core.node().commitMode().stats();
         return InfoSection.of("Replication", text -> {
             role.describe(text, isAtReplicaPort);
             text.field("commit_mode", config.get(Config.COMMIT_MODE))
@@ -88,7 +103,8 @@ final class GroupPorts {
         });
     }
 
-    void addTo(Metrics metrics, Listener listener) {
+    @Override
+    public void addTo(Metrics metrics, Listener listener) {
         metrics.gauge(
                         "rondo_relayed_clients",
                         "Clients that this node relays to the primary",

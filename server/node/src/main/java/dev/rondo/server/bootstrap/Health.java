@@ -1,15 +1,9 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.bootstrap.process.Housekeeping;
-import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.status.Readiness;
-import dev.rondo.server.cluster.status.SlotCoverage;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
-import dev.rondo.server.persistence.Storage;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -20,35 +14,22 @@ final class Health {
     /** Begins the names of event loops. */
     private static final String EVENT_LOOP = "event loop ";
 
+    private final CoreParts core;
     private final Databases databases;
-    private final Listener listener;
-    private final Housekeeping housekeeping;
     private final Watchdog watchdog;
-    private final @Nullable ClusterService cluster;
-    private final @Nullable RaftCluster raft; // null in the other commit modes
-    private final @Nullable GroupPorts groupPorts; // null unless the server is replicated
-    private final Storage storage;
+    private final FormLifecycle form;
+    private final ClientPorts ports;
+    private final Listener listener;
     private final BooleanSupplier isClosing;
     private volatile boolean isServing;
 
-    Health(
-            Databases databases,
-            Listener listener,
-            Housekeeping housekeeping,
-            Watchdog watchdog,
-            @Nullable ClusterService cluster,
-            @Nullable RaftCluster raft,
-            @Nullable GroupPorts groupPorts,
-            Storage storage,
-            BooleanSupplier isClosing) {
-        this.databases = databases;
+    Health(NodeForm form, ClientPorts ports, Listener listener, BooleanSupplier isClosing) {
+        this.core = form.core();
+        this.databases = core.databases;
+        this.watchdog = core.watchdog;
+        this.form = form;
+        this.ports = ports;
         this.listener = listener;
-        this.housekeeping = housekeeping;
-        this.watchdog = watchdog;
-        this.cluster = cluster;
-        this.raft = raft;
-        this.groupPorts = groupPorts;
-        this.storage = storage;
         this.isClosing = isClosing;
     }
 
@@ -63,11 +44,8 @@ final class Health {
         for (int i = 0; i < loops.size(); i++) {
             watchdog.watch(EVENT_LOOP + i, loops.get(i));
         }
-        watchdog.watchBackground("housekeeping", task -> housekeeping.after(0, task));
-        if (raft != null) {
-            raft.watchBy(watchdog);
-        }
-        watchdog.start(cluster == null ? verdict -> {} : cluster.watchThreads());
+        watchdog.watchBackground("housekeeping", task -> core.housekeeping.after(0, task));
+        watchdog.start(form.watchThreads());
     }
 
     /** The names of the event loops that are stuck. */
@@ -90,7 +68,7 @@ final class Health {
     /** Why the node does not serve, as a sentence; null if it does. */
     @Nullable String outage() {
         String outage = outage(true);
-        return outage != null || raft == null ? outage : raft.linkFault();
+        return outage != null ? outage : form.linkFault();
     }
 
     /**
@@ -103,30 +81,17 @@ final class Health {
         if (outage != null) {
             return outage;
         }
-        String ofRelay = whyNotRelaying();
+        String ofRelay = ports.outage();
         if (ofRelay != null) {
             return ofRelay;
         }
-        if (storage.isLoading() || databases.isReplaying() || databases.isInFullSync()) {
+        if (core.storage.isLoading() || databases.isReplaying() || databases.isInFullSync()) {
             return "The node loads its keys.";
         }
         if (listener.isFull()) {
             return "The node has as many clients as maxclients allows.";
         }
-        return cluster != null
-                        && servesNoSlot
-                        && SlotCoverage.of(cluster.table(), cluster.reachable()).isEmpty()
-                ? "The node serves no slot, and knows no node that does."
-                : null;
-    }
-
-    /** Relayed requests take the same links as Raft's entries. A sharded node only redirects its clients. */
-    private @Nullable String whyNotRelaying() {
-        if (groupPorts == null || raft == null) {
-            return null;
-        }
-        String linkFault = raft.linkFault();
-        return linkFault != null ? linkFault : groupPorts.outage();
+        return servesNoSlot && form.knowsNoServer() ? "The node serves no slot, and knows no node that does." : null;
     }
 
     private @Nullable String outage(boolean countsDisk) {
@@ -134,27 +99,16 @@ final class Health {
             return "The node is stopping.";
         }
         if (!isServing) {
-            return "The node is starting: it loads its data" + (cluster == null ? "." : " or joins its cluster.");
+            return form.startingSentence();
         }
         List<String> stuck = watchdog.stuck();
         if (!stuck.isEmpty()) {
             return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
-        String ofDisk = cluster == null ? null : cluster.diskWatch().outage();
-        if (countsDisk && ofDisk != null) {
-            return ofDisk;
-        }
-        if (raft != null) {
-            return raft.outage();
-        }
-        return cluster == null ? null : new Readiness(cluster, databases.get(0)).outage();
+        return form.outage(countsDisk);
     }
 
-    /** What the slots and replicas of a serving node still wait for, as a sentence; null if nothing. No probe asks. */
     @Nullable String pendingWork() {
-        if (cluster == null) {
-            return null;
-        }
-        return raft != null ? raft.pendingWork() : new Readiness(cluster, databases.get(0)).pendingWork();
+        return form.pendingWork();
     }
 }

@@ -4,6 +4,7 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
+import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SignalOptions;
@@ -19,9 +20,9 @@ public final class NodeLifecycle implements AutoCloseable {
     private final StartSequence startSequence;
     private final StopSequence stopSequence;
 
-    private NodeLifecycle(NodeAssembly parts, long startNs) {
+    private NodeLifecycle(NodeAssembly parts) {
         this.parts = parts;
-        this.startSequence = parts.newStartSequence(startNs);
+        this.startSequence = parts.startSequence();
         this.stopSequence = parts.stopSequence();
     }
 
@@ -52,7 +53,7 @@ public final class NodeLifecycle implements AutoCloseable {
         rollback.add(directory, StopSequence::release);
         try {
             return new NodeLifecycle(
-                    new NodeAssembly(platform, config, addresses, directory, hooks, rollback), startNs);
+                    new NodeAssembly(new NodeSetup(platform, config, addresses, directory, hooks, rollback, startNs)));
         } catch (StartException | RuntimeException | Error e) {
             rollback.run();
             throw e;
@@ -121,7 +122,7 @@ public final class NodeLifecycle implements AutoCloseable {
     }
 
     public CommandTable commands() {
-        return parts.commandTable();
+        return parts.form().core().commands();
     }
 
     /** Whether the node serves clients and was not told to stop. */
@@ -137,12 +138,13 @@ public final class NodeLifecycle implements AutoCloseable {
 
     /** The slot table that this node follows; null without a cluster. */
     public @Nullable SlotTable table() {
-        return parts.table();
+        ClusterService cluster = parts.form().cluster();
+        return cluster == null ? null : cluster.table();
     }
 
     /** Null unless the server is replicated. */
     public @Nullable Group group() {
-        return parts.group();
+        return parts.form().group();
     }
 
     /** Sets an action that runs when the node has stopped and released its data folder. */

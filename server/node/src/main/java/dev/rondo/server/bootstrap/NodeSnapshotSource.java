@@ -9,18 +9,16 @@ import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.scripting.FunctionLibrary;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What snapshots need of this node.
  *
- * @param scripts the scripts of this node, which are created later
  * @param history null without a cluster
  */
 record NodeSnapshotSource(
-        Supplier<Scripts> scripts, @Nullable SlotHistory history, CommandStats stats, Clock clock, PauseGate pauseGate)
+        Scripts scripts, @Nullable SlotHistory history, CommandStats stats, Clock clock, PauseGate pauseGate)
         implements SnapshotSource {
     @Override
     public void pauseRequests(boolean yes) {
@@ -33,19 +31,17 @@ record NodeSnapshotSource(
 
     @Override
     public void betweenScripts(Runnable action) throws InterruptedException {
-        scripts.get().betweenScripts(action);
+        scripts.betweenScripts(action);
     }
 
     @Override
     public List<byte[]> libraries() {
-        return scripts.get().functions().all().stream()
-                .map(FunctionLibrary::code)
-                .toList();
+        return scripts.functions().all().stream().map(FunctionLibrary::code).toList();
     }
 
     @Override
     public String libraryVersions(List<byte[]> libraries) {
-        return scripts.get().functions().announcements().stream()
+        return scripts.functions().announcements().stream()
                 .filter(announced -> announced.isDeletion()
                         || libraries.stream().anyMatch(code -> Arrays.equals(code, announced.code())))
                 .map(announced -> announced.version() + " " + announced.name() + "\n")

@@ -4,12 +4,8 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.Housekeeping;
-import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.stream.DiskWatch;
-import dev.rondo.server.cluster.table.DiskCapacity;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.ClientEvictor;
 import dev.rondo.server.dispatch.ExpiredKeys;
 import dev.rondo.server.dispatch.MemoryStats;
@@ -21,16 +17,14 @@ import dev.rondo.server.keyspace.Expirer;
 import dev.rondo.server.keyspace.Reclaimer;
 import dev.rondo.server.metrics.node.NodeInfo;
 import dev.rondo.server.persistence.Storage;
-import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /** The work that a node repeats at regular times. All of it runs on the thread of {@link Housekeeping}. */
 final class PeriodicTasks {
     static final int TICK_MS = 100;
     private static final int IDLE_CHECK_MS = 1000;
-    private static final int DISK_CHECK_MS = 5000;
+
     /** Maximum duration of one round of background eviction. */
     private static final long EVICTION_NS = TimeUnit.MILLISECONDS.toNanos(25);
     /** The same for freeing and compacting slabs. */
@@ -44,7 +38,7 @@ final class PeriodicTasks {
     private final NodeInfo nodeInfo;
     private final LiveConfig liveConfig;
     private final AtomicBoolean activeExpiry;
-    private final @Nullable ClusterService cluster;
+
     private final Clock clock;
     private final PauseGate pauseGate;
     private final Scripts scripts;
@@ -57,8 +51,7 @@ final class PeriodicTasks {
             HeapMeter heap,
             NodeInfo nodeInfo,
             LiveConfig liveConfig,
-            AtomicBoolean activeExpiry,
-            @Nullable ClusterService cluster) {
+            AtomicBoolean activeExpiry) {
         this.runtime = node.runtime();
         this.node = node;
         this.config = config;
@@ -67,7 +60,7 @@ final class PeriodicTasks {
         this.nodeInfo = nodeInfo;
         this.liveConfig = liveConfig;
         this.activeExpiry = activeExpiry;
-        this.cluster = cluster;
+
         this.clock = node.clock();
         this.pauseGate = node.pauseGate();
         this.scripts = node.scripts();
@@ -90,27 +83,12 @@ final class PeriodicTasks {
             node.databases().tracking().shrink(node.databases());
             nodeInfo.sample();
         });
-        if (cluster != null && config.form() == Form.SHARDED) {
-            cluster.renewAllowances(housekeeping::every);
-            housekeeping.every(TICK_MS, () -> cluster.replication()
-                    .limitStreams(node.databases().memory()));
-            DiskWatch diskWatch = cluster.diskWatch();
-            housekeeping.every(TICK_MS, () -> diskWatch.tick(storage.aof().failure(), runtime.nanoTime()));
-            DiskCapacity disk = cluster.diskCapacity();
-            housekeeping.every(
-                    DISK_CHECK_MS,
-                    () -> disk.measure(aofFolder(), node.databases().memory()));
-        }
         Reclaimer reclaimer = new Reclaimer(node.databases().memory(), runtime::nanoTime);
         housekeeping.every(TICK_MS, () -> reclaimer.run(RECLAIM_NS));
         Expirer expirer = new Expirer(
                 node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
         housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
-    }
-
-    private @Nullable Path aofFolder() {
-        return config.get(Config.APPEND_ONLY) ? config.dir() : null;
     }
 
     private long expiryPeriodMs() {

@@ -1,14 +1,13 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.bootstrap.state.ClusterState;
+import dev.rondo.server.cluster.raft.GroupScheme;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.replay.AofReplayer;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -21,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,15 +28,13 @@ import org.slf4j.LoggerFactory;
  * Turns the snapshot or AOF of a single server into the first checkpoint of a replicated one. The old files stay. It
  * runs only when this node founds the group, so a node that is refused has not spread any of its function libraries.
  */
-record SingleServerData(
-        NodeRuntime runtime, Config config, SnapshotSource source, Supplier<Node> node, Supplier<ClusterState> state)
-        implements RaftFolder.CheckpointSource {
+record SingleServerData(CoreParts core, ClusterState state) implements RaftFolder.CheckpointSource {
     private static final Logger log = LoggerFactory.getLogger(SingleServerData.class);
 
     /** Whether the node has such files, and has never belonged to a group. */
     static boolean exists(Config config) {
         return config.form() == Form.REPLICATED
-                && !RaftFolder.in(folder(config), Form.REPLICATED).hasCluster()
+                && !GroupScheme.ONE_GROUP.folderIn(folder(config)).hasCluster()
                 && (hasAof(config) || has(config, Config.DB_FILENAME));
     }
 
@@ -64,15 +60,14 @@ record SingleServerData(
 
     @Override
     public void write(int group, Path file) throws IOException {
-        Databases keys = new Databases(
-                runtime,
-                config.get(Config.DATABASES),
-                Slot.Role.PRIMARY,
-                node.get().databases().types());
+        Config config = core.config;
+        SnapshotSource source = core.snapshotSource;
+        Databases keys =
+                new Databases(core.runtime, config.get(Config.DATABASES), Slot.Role.PRIMARY, core.databases.types());
         log.info("Converting the data of this server. All nodes wait for that");
         load(keys);
         if (!source.libraries().isEmpty()) {
-            state.get().keepLoadedLibraries();
+            state.keepLoadedLibraries();
         }
         try (ServedSnapshot snapshot = ServedSnapshot.takeAll(keys, source);
                 FileChannel channel = FileChannel.open(
@@ -90,6 +85,8 @@ record SingleServerData(
     }
 
     private void load(Databases keys) throws IOException {
+        Config config = core.config;
+        SnapshotSource source = core.snapshotSource;
         Config single = new Config();
         Stream.of(Config.DB_FILENAME, Config.APPEND_DIR_NAME, Config.APPEND_FILENAME)
                 .forEach(name -> single.correct(name, config.get(name)));
@@ -97,7 +94,7 @@ record SingleServerData(
         single.correct(Config.APPEND_ONLY, hasAof(config));
         Storage storage = new Storage(single, folder(config), keys, source, isBehind -> {});
         try {
-            storage.load(new AofReplayer(node.get(), keys), source.nowMs());
+            storage.load(new AofReplayer(core.node(), keys), source.nowMs());
         } catch (StartException e) {
             throw new IOException(e.getMessage(), e);
         } finally {

@@ -1,7 +1,7 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
-import dev.rondo.server.cluster.raft.RaftFolder;
+import dev.rondo.server.cluster.raft.GroupScheme;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Form;
@@ -117,7 +117,7 @@ final class StartChecks {
      */
     private static void checkFolder(Config config) throws StartException {
         Path folder = config.dir();
-        Path ofSlots = RaftFolder.in(folder, Form.SHARDED).path();
+        Path ofSlots = GroupScheme.SLOT_RANGES.folderIn(folder).path();
         if (config.form() == Form.REPLICATED) {
             if (Files.exists(ofSlots) || Files.exists(folder.resolve("slot-table"))) {
                 throw new StartException(folder + " has the data of a sharded cluster; give this node another folder,"
@@ -125,7 +125,7 @@ final class StartChecks {
             }
             return;
         }
-        if (RaftFolder.in(folder, Form.REPLICATED).hasCluster()) {
+        if (GroupScheme.ONE_GROUP.folderIn(folder).hasCluster()) {
             throw new StartException(folder + " has the data of a replicated server;"
                     + " start this node with --cluster-enabled no and --join, or give it another folder");
         }

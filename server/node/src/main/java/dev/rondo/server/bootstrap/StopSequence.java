@@ -9,16 +9,11 @@ import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.HeapWatch;
 import dev.rondo.server.bootstrap.process.Housekeeping;
-import dev.rondo.server.bootstrap.state.ClusterState;
 import dev.rondo.server.client.SlowReplyExecutor;
-import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.shard.GracefulLeave;
-import dev.rondo.server.cluster.raft.RaftCluster;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.console.Console;
-import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.Scripts;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
@@ -30,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,12 +37,9 @@ import org.slf4j.LoggerFactory;
 final class StopSequence {
     private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
-    /** How long a cluster node waits at least until its clients have their last replies. */
-    private static final long LAST_REPLIES_TIMEOUT_MS = 1_000;
-
     private static final long DRAIN_TIMEOUT_MS = 5_000;
     private static final long REFUSED_STOP_TIMEOUT_S = 30;
-    private static final long MS_PER_S = 1000;
+
     /** If a step lacks memory for this time, those who wait for the stop go on. They may be able to free some. */
     private static final long MEMORY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -62,10 +53,7 @@ final class StopSequence {
     private final Listener listener;
     private final @Nullable Console console; // null without a port for it
     private final @Nullable Monitoring monitoring; // null without a port for it
-    private final @Nullable ClusterService cluster;
-    private final @Nullable ClusterState state; // null without a cluster
-    private final @Nullable RaftCluster raft; // null in the other commit modes
-    private final @Nullable GracefulLeave gracefulLeave; // null without a cluster
+    private final FormLifecycle form;
     private final Housekeeping housekeeping;
     private final SlowReplyExecutor slowReplies;
     private final BackupSchedule backups;
@@ -85,46 +73,27 @@ final class StopSequence {
     private volatile @Nullable String stopReason; // null unless the node has stopped by itself
 
     StopSequence(
-            Config config,
-            DataDirectory directory,
-            Node node,
-            Ports ports,
-            @Nullable ClusterService cluster,
-            @Nullable ClusterState state,
-            @Nullable RaftCluster raft,
-            @Nullable GracefulLeave gracefulLeave,
-            Housekeeping housekeeping,
-            SlowReplyExecutor slowReplies,
-            BackupSchedule backups,
-            ReplicaOf replicaOf,
-            HeapMeter heap,
-            Watchdog watchdog) {
-        this.runtime = node.runtime();
-        this.config = config;
-        this.directory = directory;
-        this.scripts = node.scripts();
-        this.storage = node.storage();
+            NodeForm form, Ports ports, SlowReplyExecutor slowReplies, BackupSchedule backups, ReplicaOf replicaOf) {
+        CoreParts core = form.core();
+        this.runtime = core.runtime;
+        this.config = core.config;
+        this.directory = core.setup.directory();
+        this.scripts = core.scripts;
+        this.storage = core.storage;
         this.listener = ports.listener();
         this.console = ports.console();
         this.monitoring = ports.monitoring();
-        this.cluster = cluster;
-        this.state = state;
-        this.raft = raft;
-        this.gracefulLeave = gracefulLeave;
-        this.housekeeping = housekeeping;
+        this.form = form;
+        this.housekeeping = core.housekeeping;
         this.slowReplies = slowReplies;
         this.backups = backups;
         this.replicaOf = replicaOf;
-        this.heap = heap;
-        this.heapWatch = new HeapWatch(runtime, node.databases().memory(), this::stopOutOfHeap);
-        this.watchdog = watchdog;
-        this.departure = new Departure(runtime, raft, gracefulLeave, this::leaveTimeoutMs, this::close);
+        this.heap = core.heap;
+        this.heapWatch = new HeapWatch(runtime, core.databases.memory(), this::stopOutOfHeap);
+        this.watchdog = core.watchdog;
+        this.departure = new Departure(runtime, this::close);
         this.outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
-        this.outOfHeapSteps = steps(0, ClusterService::crash).toArray(Runnable[]::new);
-    }
-
-    private long leaveTimeoutMs() {
-        return config.get(Config.LEAVE_TIMEOUT) * MS_PER_S;
+        this.outOfHeapSteps = steps(0, /* isCrash= */ true).toArray(Runnable[]::new);
     }
 
     /** Whether the stop has begun. */
@@ -215,9 +184,9 @@ final class StopSequence {
      *
      * @param isForced see {@link #leave}
      */
-    void restart(boolean isForced) {
+    void restart(ClusterNode node, boolean isForced) {
         log.info("The node restarts, as an operator has asked");
-        departure.restart(isForced);
+        departure.restart(node, isForced);
     }
 
     boolean wantsRestart() {
@@ -229,15 +198,13 @@ final class StopSequence {
      *
      * @param isForced whether the node stops after leave-timeout although slots still depend on it
      */
-    void leave(boolean isForced) {
-        departure.leave(isForced);
+    void leave(ClusterNode node, boolean isForced) {
+        departure.leave(node, isForced);
     }
 
     /** Like {@link #stop}, but does not hand over the node's slots, and ends a handover that has already begun. */
     void stopNow() {
-        if (gracefulLeave != null) {
-            gracefulLeave.hurry();
-        }
+        form.skipHandover();
         stop();
     }
 
@@ -264,8 +231,8 @@ final class StopSequence {
 
     /** See {@link NodeLifecycle#closeAfterSignal}. */
     void closeAfterSignal(SignalOptions options) {
-        if (options.skipsHandover() && gracefulLeave != null) {
-            gracefulLeave.hurry();
+        if (options.skipsHandover()) {
+            form.skipHandover();
         }
         if (isClosing()) {
             return; // SHUTDOWN has decided about the snapshot
@@ -285,35 +252,10 @@ final class StopSequence {
             return;
         }
         try {
-            if (cluster != null) {
-                long beganAtNs = runtime.nanoTime();
-                end(cluster::stopJoining);
-                end(scripts::hurry);
-                end(this::handOver);
-                end(() -> listener.finish(lastRepliesTimeoutMs(beganAtNs)));
-            }
-            steps(DRAIN_TIMEOUT_MS, ClusterService::close).forEach(StopSequence::end);
+            form.handoverSteps(listener, exitCode == 0).forEach(StopSequence::end);
+            steps(DRAIN_TIMEOUT_MS, /* isCrash= */ false).forEach(StopSequence::end);
         } finally {
             stopped.countDown();
-        }
-    }
-
-    /** A node of a replicated server uses what its handover has left of shutdown-timeout. */
-    private long lastRepliesTimeoutMs(long beganAtNs) {
-        long allowedMs = config.form() == Form.REPLICATED ? config.get(Config.SHUTDOWN_TIMEOUT) * MS_PER_S : 0;
-        long usedMs = TimeUnit.NANOSECONDS.toMillis(runtime.nanoTime() - beganAtNs);
-        return Math.max(LAST_REPLIES_TIMEOUT_MS, allowedMs - usedMs);
-    }
-
-    /** Lets other nodes serve this node's slots, and sends the clients there. */
-    private void handOver() {
-        if (raft != null) {
-            raft.handOver();
-        }
-        if (gracefulLeave != null && exitCode == 0 && config.form() == Form.SHARDED) {
-            long timeoutMs = leaveTimeoutMs();
-            long leftMs = raft == null ? gracefulLeave.handOver(timeoutMs) : timeoutMs;
-            gracefulLeave.redirectClients(leftMs, !listener.connections().isEmpty());
         }
     }
 
@@ -322,7 +264,7 @@ final class StopSequence {
         departure.overrule();
         if (beginClosing()) {
             try {
-                steps(drainTimeoutMs, ClusterService::crash).forEach(StopSequence::end);
+                steps(drainTimeoutMs, /* isCrash= */ true).forEach(StopSequence::end);
             } finally {
                 stopped.countDown();
             }
@@ -330,31 +272,20 @@ final class StopSequence {
     }
 
     /** The steps that every stop has, in order. A step that has failed can be repeated. */
-    private List<Runnable> steps(long drainTimeoutMs, Consumer<ClusterService> leave) {
+    private List<Runnable> steps(long drainTimeoutMs, boolean isCrash) {
         List<Runnable> steps = new ArrayList<>();
         steps.add(departure::overrule);
-        if (gracefulLeave != null) {
-            steps.add(gracefulLeave::hurry); // the thread of a departure may still wait
-        }
+        steps.add(form::skipHandover); // the thread of a departure may still wait
         if (console != null) {
             steps.add(console::close);
         }
         steps.add(listener::close); // no client gets an answer from here on
         steps.add(replicaOf::close);
         steps.add(slowReplies::close);
-        if (state != null) {
-            steps.add(state::close);
-        }
+        steps.add(form::stopSharing);
         steps.add(backups::close);
         steps.add(this::endScripts);
-        if (raft != null) {
-            steps.add(() -> raft.drain(drainTimeoutMs));
-            steps.add(raft::close);
-        }
-        if (cluster != null) {
-            steps.add(() -> cluster.drain(drainTimeoutMs));
-            steps.add(() -> leave.accept(cluster));
-        }
+        steps.addAll(form.leaveSteps(drainTimeoutMs, isCrash));
         steps.add(this::saveLast); // only now, since other nodes have handed over slots and writes until here
         steps.add(housekeeping::close);
         steps.add(heap::close);

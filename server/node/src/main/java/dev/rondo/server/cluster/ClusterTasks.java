@@ -33,7 +33,7 @@ public final class ClusterTasks implements AutoCloseable {
     }
 
     /** Runs a task regularly, for the first time within one period. Tasks with the same period share a wake-up. */
-    synchronized void repeat(Runnable task, long periodMs) {
+    public synchronized void repeat(Runnable task, long periodMs) {
         byPeriodMs.computeIfAbsent(periodMs, this::newGroup).add(task);
     }
 

@@ -1,102 +1,92 @@
 package dev.rondo.server.cluster;
-import dev.rondo.server.cluster.shard.WriteAllowances;
 
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.cluster.routing.SlotAuthority;
-import dev.rondo.server.cluster.routing.SlotClaims;
-import dev.rondo.server.proto.AllowanceProtos.Report;
-import dev.rondo.server.proto.ClaimProtos.Claim;
-import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
 import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Carries messages between the {@link SlotAuthority authorities} of two nodes, and between other parts of theirs, such
- * as the {@link WriteAllowances}. The first byte of a message tells them apart. Thread-safe.
- */
+/** Carries messages between the parts of two nodes. A message may get lost. Thread-safe; no method waits. */
 public final class DirectMessages {
-    /** First byte of a message between authorities. */
-    private static final byte FOR_AUTHORITY = 100;
-    /** First byte of a report of {@link WriteAllowances}. */
-    private static final byte FOR_ALLOWANCES = 110;
-    /** First byte of a message of the safety check. */
-    private static final byte FOR_SAFETY = 113;
-    /** First byte of a claim of slots. */
-    private static final byte FOR_CLAIMS = 114;
+
+    /** The part that gets a message. The first byte of each message is the index of its topic. */
+    public enum Topic {
+        RAFT,
+        WRITE_ALLOWANCES,
+        SAFETY_CHECK,
+        SLOT_CLAIMS
+    }
+
+    /** Takes the messages of one topic, on a thread of the transport. It must not block, nor keep the buffer. */
+    public interface Receiver {
+        void received(NodeId from, byte[] buffer, int offset, int length) throws IOException;
+    }
+
+    /** The same for parsed messages. */
+    public interface Handler<T> {
+        void received(NodeId from, T message) throws IOException;
+    }
 
     private final Transport transport;
-    private final Supplier<SlotAuthority> authority;
-    private final Supplier<SlotClaims> claims;
-    private volatile BiConsumer<NodeId, Report> allowances = (from, message) -> {};
-    private volatile BiConsumer<NodeId, SafetyMessage> safety = (from, message) -> {};
+    private final AtomicReferenceArray<@Nullable Receiver> receivers =
+            new AtomicReferenceArray<>(Topic.values().length);
 
-    DirectMessages(Transport transport, Supplier<SlotAuthority> authority, Supplier<SlotClaims> claims) {
-        this.claims = claims;
-        this.authority = authority;
+    DirectMessages(Transport transport) {
         this.transport = transport;
         transport.receive(Purpose.CONTROL, this::received);
         transport.receive(Purpose.BULK, this::received);
     }
 
+    /** Sets the receiver of a topic. Until then, its messages are dropped. */
+    public void receive(Topic topic, Receiver receiver) {
+        receivers.set(topic.ordinal(), receiver);
+    }
+
+    /** The same for messages in protobuf. */
+    public <T> void receive(Topic topic, Parser<T> parser, Handler<T> receiver) {
+        receive(
+                topic,
+                (from, buffer, offset, length) -> receiver.received(from, parser.parseFrom(buffer, offset, length)));
+    }
+
+    /** Sends a short message. */
+    public void send(NodeId to, Topic topic, MessageLite message) {
+        ByteBuffer bytes = ByteBuffer.wrap(message.toByteArray());
+        transport.send(to, Purpose.CONTROL, bytes.remaining(), () -> new ByteBuffer[] {mark(topic), bytes});
+    }
+
     /**
-     * Sends a message to the authority of another node. The message may get lost.
+     * Sends a message that is made later.
      *
      * @param purpose {@link Purpose#CONTROL} or {@link Purpose#BULK}
      * @param head the first part of the message
      * @param body makes the rest, of about {@code sizeBytes}, on a thread of the transport
      */
-    public void toAuthority(NodeId to, Purpose purpose, ByteBuffer head, long sizeBytes, Supplier<ByteBuffer[]> body) {
-        transport.send(
-                to, purpose, sizeBytes, () -> Stream.concat(Stream.of(mark(FOR_AUTHORITY), head), Stream.of(body.get()))
-                        .toArray(ByteBuffer[]::new));
+    public void send(
+            NodeId to, Topic topic, Purpose purpose, ByteBuffer head, long sizeBytes, Supplier<ByteBuffer[]> body) {
+        transport.send(to, purpose, sizeBytes, () -> Stream.concat(Stream.of(mark(topic), head), Stream.of(body.get()))
+                .toArray(ByteBuffer[]::new));
     }
 
-    /** Sets the receiver of the messages that other nodes send with {@link #toAllowances}. It must not block. */
-    void whenToldByAllowances(BiConsumer<NodeId, Report> receiver) {
-        allowances = receiver;
-    }
-
-    /** Does not wait. The message may get lost. */
-    void toAllowances(NodeId to, Report message) {
-        send(to, FOR_ALLOWANCES, ByteBuffer.wrap(message.toByteArray()));
-    }
-
-    /** Sets the receiver of the messages that other nodes send with {@link #toSafetyCheck}. It must not block. */
-    public void whenToldBySafetyCheck(BiConsumer<NodeId, SafetyMessage> receiver) {
-        safety = receiver;
-    }
-
-    /** Does not wait. The message may get lost. */
-    public void toSafetyCheck(NodeId to, SafetyMessage message) {
-        send(to, FOR_SAFETY, ByteBuffer.wrap(message.toByteArray()));
-    }
-
-    /** Does not wait. The message may get lost. */
-    void toClaims(NodeId to, Claim message) {
-        send(to, FOR_CLAIMS, ByteBuffer.wrap(message.toByteArray()));
-    }
-
-    private static ByteBuffer mark(byte first) {
-        return ByteBuffer.wrap(new byte[] {first});
-    }
-
-    private void send(NodeId to, byte kind, ByteBuffer message) {
-        transport.send(to, Purpose.CONTROL, message.remaining(), () -> new ByteBuffer[] {mark(kind), message});
+    private static ByteBuffer mark(Topic topic) {
+        return ByteBuffer.wrap(new byte[] {(byte) topic.ordinal()});
     }
 
     private void received(Identity from, byte[] message, int length) throws IOException {
-        switch (message[0]) {
-            case FOR_AUTHORITY -> authority.get().received(from.id(), message, 1, length - 1);
-            case FOR_ALLOWANCES -> allowances.accept(from.id(), Report.parser().parseFrom(message, 1, length - 1));
-            case FOR_SAFETY -> safety.accept(from.id(), SafetyMessage.parser().parseFrom(message, 1, length - 1));
-            case FOR_CLAIMS -> claims.get().received(from.id(), Claim.parser().parseFrom(message, 1, length - 1));
-            default -> throw new IOException("unknown message " + message[0]);
+        int topic = message[0];
+        if (topic < 0 || topic >= receivers.length()) {
+            throw new IOException("unknown message " + topic);
+        }
+        Receiver receiver = receivers.get(topic);
+        if (receiver != null) {
+            receiver.received(from.id(), message, 1, length - 1);
         }
     }
 }

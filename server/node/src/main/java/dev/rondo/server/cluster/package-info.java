@@ -1,8 +1,8 @@
 /**
- * This node's part in the cluster: joining, leases and leaving. Start with {@code ClusterService}.
+ * This node as a member of its cluster, in any form. Start with {@code ClusterService}.
  *
- * <p>In the commit modes async and replica, the subpackage {@code table} decides which slots this node serves. In the
- * mode raft, {@code raft} does. {@code routing} redirects clients in all modes.
+ * <p>A {@code Replicator} keeps the replicas: {@code stream} has the one that follows the coordinator's tables, and
+ * {@code raft} the one with Raft groups. {@code shard} and {@code routing} have what only a sharded cluster needs.
  */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.cluster;

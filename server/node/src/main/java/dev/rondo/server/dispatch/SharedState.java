@@ -18,6 +18,11 @@ public interface SharedState {
     /** For a server without a cluster. */
     SharedState NONE = new SharedState() {};
 
+    /** Whether other nodes can change this state too. */
+    default boolean hasOtherNodes() {
+        return false;
+    }
+
     /** Checks that the cluster can keep these versions of users. */
     default void checkUsers(List<User> users) {}
 

@@ -2,7 +2,6 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
@@ -12,13 +11,12 @@ import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.proto.SubscriberProtos.CountMessage;
 import dev.rondo.server.transport.Purpose;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The gateway of one node: a port at which the whole cluster looks like one plain server. Every node of a cluster has
- * this object, because it also lets in the gateways of other nodes. Thread-safe.
+ * The gateway of one node: a port at which the whole cluster looks like one plain server. Every node of a sharded
+ * cluster has this object, because it tells the gateways of other nodes its subscribers. Thread-safe.
  */
 public final class Gateway {
     public static final long TICK_MS = 200;
@@ -59,11 +57,6 @@ public final class Gateway {
     /** Must be called every {@link #TICK_MS}, by one thread. */
     public void tick() {
         subscribers.tick();
-    }
-
-    /** The subcommands of RONDO for the gateways of other nodes. */
-    public List<CommandSpec> subcommands() {
-        return new LinkCommands(parts).subcommands();
     }
 
     /** Creates the handler of one event loop for the clients of the gateway. */

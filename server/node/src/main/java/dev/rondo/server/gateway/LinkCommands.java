@@ -24,17 +24,17 @@ import java.util.stream.Stream;
  * The subcommands of RONDO that the gateways of other nodes use. They need no permission, but work only on a
  * connection that the transport between nodes has authenticated.
  */
-final class LinkCommands {
+public final class LinkCommands {
 
     private static final String NO_GATEWAY = "ERR Only the gateway of a node may use this command";
 
     private final NodeParts parts;
 
-    LinkCommands(NodeParts parts) {
+    public LinkCommands(NodeParts parts) {
         this.parts = parts;
     }
 
-    List<CommandSpec> subcommands() {
+    public List<CommandSpec> subcommands() {
         return List.of(
                 sub("link", 3, this::link),
                 sub("act", 4, this::act),

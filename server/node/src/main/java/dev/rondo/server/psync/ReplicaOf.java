@@ -5,7 +5,6 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.keyspace.Databases;
@@ -41,6 +40,11 @@ public final class ReplicaOf implements AutoCloseable {
         /** The term in which this node is the primary; 0 if it is not. */
         long term();
 
+        /**
+         * Whether the source is kept in a replicated log, so that the next primary knows it, and not in a directive.
+         */
+        boolean replicatesSource();
+
         /** The port for clients. */
         int port();
 
@@ -53,7 +57,7 @@ public final class ReplicaOf implements AutoCloseable {
     private final Host host;
     private final ReplicaFeed feed;
     private final Path snapshotFile;
-    private final boolean isInGroup;
+
     private final RateLimitedWarning failures;
     private volatile @Nullable SourceSession session; // changed under the monitor of this
     private volatile String lastFailure = "";
@@ -71,7 +75,6 @@ public final class ReplicaOf implements AutoCloseable {
         this.host = host;
         this.feed = feed;
         this.snapshotFile = folder.resolve("temp-replicaof.rdb");
-        this.isInGroup = parts.config().form() == Form.REPLICATED;
     }
 
     private @Nullable Source source() {
@@ -126,7 +129,7 @@ public final class ReplicaOf implements AutoCloseable {
             record(call, slot, next);
             return slot;
         });
-        if (!isInGroup) {
+        if (!host.replicatesSource()) {
             parts.config().correct(Config.REPLICA_OF, next == null ? "" : next.host() + " " + next.port());
         }
         lastFailure = "";
@@ -138,7 +141,7 @@ public final class ReplicaOf implements AutoCloseable {
     void record(Call call, Slot locked, @Nullable Source next) {
         String text = next == null ? "" : next.text();
         call.databases().source(text);
-        if (isInGroup) {
+        if (host.replicatesSource()) {
             call.effects().propagate(locked, REPLICAOF, STATE, Ascii.bytes(text));
         }
     }

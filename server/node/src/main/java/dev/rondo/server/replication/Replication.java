@@ -36,10 +36,11 @@ import dev.rondo.server.replication.state.SlotHistoryCodec;
 import dev.rondo.server.replication.state.SlotState;
 import dev.rondo.server.replication.state.SlotStates;
 import dev.rondo.server.replication.stream.PeerStream;
+import dev.rondo.server.replication.stream.PublishedMessages;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.replication.stream.ReplicationMessages;
 import dev.rondo.server.replication.stream.ReplicationTransport;
+import dev.rondo.server.replication.stream.StreamEndpoint;
 import dev.rondo.server.replication.stream.StreamReader;
 import dev.rondo.server.replication.stream.Streams;
 import dev.rondo.server.replication.verify.DigestScan;
@@ -49,7 +50,6 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -64,13 +64,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The class is long because it connects the parts of this package, and is the only one that other packages call.
  */
-public final class Replication implements SlotHistory, AutoCloseable {
-    /** Receives published messages from other nodes. */
-    public interface MessageSink {
-        void published(byte[] channel, byte[] message);
-
-        void publishedToShard(int slot, byte[] channel, byte[] message);
-    }
+public final class Replication implements SlotHistory, StreamEndpoint {
 
     private final NodeRuntime runtime;
     private final ReplicationSettings settings;
@@ -80,6 +74,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
     private final InSyncReplicas inSyncReplicas;
     private final ReplicationListener listener;
     private final Streams streams;
+    private final PublishedMessages messages;
     private final SyncRequester requests;
     private final RefusedSyncs refusedSyncs;
     private final ReplicaApplier replicaApplier;
@@ -112,7 +107,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
             UnaryOperator<byte[][]> keysOf,
             EffectApplier applier,
             ReplicationListener listener,
-            MessageSink messages) {
+            PublishedMessages.Sink sink) {
         this.runtime = settings.runtime();
         this.settings = settings;
         this.self = new Identity(self, firstStreamId);
@@ -128,6 +123,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
         };
         this.streams =
                 new Streams(settings.streams(), bus, firstStreamId, limitBytes, this::announceAway, this::broken);
+        this.messages = new PublishedMessages(streams, sink);
         this.requests = new SyncRequester(settings, states, streams, firstStreamId);
         HandoverReceiver takeovers = new HandoverReceiver(
                 settings.runtime()::nanoTime, this.self, states, bus, streams, inSyncReplicas, listener, table);
@@ -160,6 +156,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
                 settings,
                 states,
                 bus,
+                streams,
                 replicaApplier,
                 new MergeReceiver(states, bus, journal),
                 takeovers,
@@ -205,36 +202,18 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     // ---- bus ----
 
-    /**
-     * Handles the next message of another node's stream. Streams from an unknown or ended incarnation of a node are
-     * refused, because this node's state belongs to another incarnation.
-     */
+    @Override
     public void receiveStream(Identity from, byte[] message, int length) {
-        if (streams.isIncarnation(from.id(), from.incarnation())) {
-            inbound.received(from.id(), message, length);
-        } else {
-            inbound.refuseStranger(from.id(), ReplicationMessages.streamId(message));
-        }
+        inbound.streams.received(from, message, length);
     }
 
-    /** Handles a control message, unless it comes from an unknown or ended incarnation of a node. */
+    @Override
     public void receiveControl(Identity from, ReplicationControl message) {
         if (!streams.isIncarnation(from.id(), from.incarnation())) {
             return;
         }
-        PeerStream stream = streams.present(from.id());
         switch (message.getKindCase()) {
-            case ACKNOWLEDGEMENT -> {
-                if (stream != null
-                        && stream.id() == message.getAcknowledgement().getStreamId()) {
-                    acknowledge(stream, message.getAcknowledgement());
-                }
-            }
-            case REFUSED_STREAM -> {
-                if (stream != null && stream.id() == message.getRefusedStream()) {
-                    stream.refuse();
-                }
-            }
+            case ACKNOWLEDGEMENT, REFUSED_STREAM -> streams.answered(from.id(), message, this::acknowledge);
             case HANDOVER_ANSWERS ->
                 sync.answered(from.id(), message.getHandoverAnswers().getTakenMap());
             case MERGE_ANSWER -> sync.mergeAnswered(message.getMergeAnswer());
@@ -276,12 +255,8 @@ public final class Replication implements SlotHistory, AutoCloseable {
         }
     }
 
-    /**
-     * Called when the reachable nodes change. After this returns, no more records from nodes that are gone are applied.
-     * So this node's reports about its replicas stay true.
-     *
-     * @param peers the incarnation of each other node that is reachable
-     */
+    /** This node's reports about its replicas stay true, because no record of a node that is gone is applied later. */
+    @Override
     public void reachable(Map<NodeId, Long> peers) {
         inbound.reachable(peers);
         streams.reachable(peers);
@@ -493,22 +468,14 @@ public final class Replication implements SlotHistory, AutoCloseable {
         return stream == null ? 0 : stream.lagSeconds();
     }
 
-    /** Waits until every peer has applied everything appended so far, but at most {@code timeoutMs}. */
+    @Override
     public void drain(long timeoutMs) {
-        long deadlineNs = runtime.nanoTime() + timeoutMs * 1_000_000L;
-        for (PeerStream stream : streams.open().values()) {
-            long end = stream.end();
-            stream.hurry();
-            while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() < deadlineNs) {
-                runtime.pause(1_000_000L);
-            }
-        }
+        streams.drain(timeoutMs);
     }
 
-    /** Bytes that the peer has not applied yet, whether they were sent or not. */
+    @Override
     public long backlog(NodeId peer) {
-        PeerStream stream = streams.present(peer);
-        return stream == null ? 0 : stream.backlog();
+        return streams.backlog(peer);
     }
 
     /** Keeps the streams within the free heap. Their own limit can be more than a full node has left. */
@@ -563,18 +530,14 @@ public final class Replication implements SlotHistory, AutoCloseable {
 
     /** Streams from other nodes that had to start again because a message was lost. */
     public long streamGaps() {
-        return inbound.streamGaps.sum();
+        return inbound.streams.gaps();
     }
 
     // ---- messages ----
 
-    private void toAll(Consumer<PeerStream> action) {
-        for (NodeId peer : streams.reachable()) {
-            PeerStream stream = streams.to(peer);
-            if (stream != null) {
-                action.accept(stream);
-            }
-        }
+    /** Sends what clients publish. */
+    public PublishedMessages messages() {
+        return messages;
     }
 
     /**
@@ -582,7 +545,7 @@ public final class Replication implements SlotHistory, AutoCloseable {
      * started since then knows it before it gets any slot from this node.
      */
     public void announceAway() {
-        toAll(this::announceAway);
+        streams.forEach(streams.reachable(), this::announceAway);
     }
 
     private void announceAway(PeerStream stream) {
@@ -594,30 +557,6 @@ public final class Replication implements SlotHistory, AutoCloseable {
             record.end();
             stream.append(record);
         });
-    }
-
-    /** Sends a published message to every other node. */
-    public void publish(byte[] channel, byte[] message) {
-        RecordWriter record =
-                writers.get().begin(RecordKind.PUBLISH).bytes(channel).bytes(message);
-        record.end();
-        toAll(stream -> stream.append(record));
-    }
-
-    /** Sends a message that was published on a shard channel to the given nodes. */
-    public void publishToShard(Set<NodeId> peers, int slot, byte[] channel, byte[] message) {
-        RecordWriter record = writers.get()
-                .begin(RecordKind.SHARD_PUBLISH)
-                .number(slot)
-                .bytes(channel)
-                .bytes(message);
-        record.end();
-        for (NodeId peer : peers) {
-            PeerStream stream = streams.to(peer);
-            if (stream != null) {
-                stream.append(record);
-            }
-        }
     }
 
     @Override

@@ -11,7 +11,6 @@ import dev.rondo.server.cluster.raft.data.GroupKeys;
 import dev.rondo.server.cluster.raft.data.GroupState;
 import dev.rondo.server.cluster.raft.data.SlotRange;
 import dev.rondo.server.cluster.raft.data.WholeKeyspace;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.transaction.TransactionRecovery;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
@@ -79,7 +78,7 @@ final class RecoveredGroups {
         this.runtime = runtime;
         this.form = form;
         this.nowMs = nowMs;
-        this.newestVersions = new long[SlotGroups.count(form)];
+        this.newestVersions = new long[SurvivingFolder.schemeOf(form).groups()];
         this.slotsPerGroup = KeySlot.SLOTS / newestVersions.length;
         startEmpty();
         for (int group = 0; group < newestVersions.length; group++) {

@@ -6,9 +6,8 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
-import dev.rondo.server.cluster.raft.RaftFolder;
+import dev.rondo.server.cluster.raft.GroupScheme;
 import dev.rondo.server.cluster.raft.StoredGroup;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.rdb.RdbFileWriter;
@@ -111,7 +110,8 @@ public final class Recovery {
     private void fill(Path folder) throws IOException {
         StateFile.of(state()).write(folder);
         NodeId node = NodeIdFile.create(runtime.secureRandom(), folder, ProtocolVersions.SUPPORTED.newest());
-        RaftFolder.in(folder, form).found(runtime, node, SlotGroups.count(form), groups::writeCheckpoint);
+        GroupScheme scheme = SurvivingFolder.schemeOf(form);
+        scheme.folderIn(folder).found(runtime, node, scheme.groups(), groups::writeCheckpoint);
     }
 
     private StateDocument state() {

@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap.recovery;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
+import dev.rondo.server.cluster.raft.GroupScheme;
 import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
@@ -26,8 +27,8 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
         if (DataDirectory.isInUse(path)) {
             throw new IOException("a node runs on " + path + "; stop it first");
         }
-        Form form = RaftFolder.in(path, Form.REPLICATED).hasCluster() ? Form.REPLICATED : Form.SHARDED;
-        Path raft = RaftFolder.in(path, form).path();
+        Form form = GroupScheme.ONE_GROUP.folderIn(path).hasCluster() ? Form.REPLICATED : Form.SHARDED;
+        Path raft = schemeOf(form).folderIn(path).path();
         if (!Files.isDirectory(raft)) {
             throw new IOException(path + " has no data of commit mode raft" + adviceFor(path));
         }
@@ -59,5 +60,9 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
                 .map(data -> ". Start a server on it, or copy its keys with rondo import " + data)
                 .findFirst()
                 .orElse("; name the folder that the node had as its dir");
+    }
+
+    static GroupScheme schemeOf(Form form) {
+        return form == Form.REPLICATED ? GroupScheme.ONE_GROUP : GroupScheme.SLOT_RANGES;
     }
 }

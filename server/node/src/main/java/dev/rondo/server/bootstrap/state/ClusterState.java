@@ -324,4 +324,9 @@ public final class ClusterState implements SharedState, AutoCloseable {
     public void close() {
         thread.close();
     }
+
+    @Override
+    public boolean hasOtherNodes() {
+        return true;
+    }
 }

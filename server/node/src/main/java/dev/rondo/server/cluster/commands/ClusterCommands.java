@@ -7,7 +7,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.group.LinkStats;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.cluster.status.SlotCoverage;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
@@ -35,20 +35,20 @@ public final class ClusterCommands {
     private static final String NO_HANDS =
             "ERR Rondo assigns slots and roles by itself: start a node with --join to add it, stop one to remove it";
 
-    /** This node's cluster; null on a plain server. */
-    private final @Nullable ClusterService cluster;
+    /** Null unless the cluster is sharded. */
+    private final @Nullable ShardService shards;
 
     private final @Nullable SafetyCommands safety;
     private final SlotStatsCommand statistics;
 
     /**
-     * Creates the commands. Only a sharded node has a {@code cluster}, and a single server has no {@code safety}.
+     * Creates the commands. Only a sharded node has {@code shards}, and a single server has no {@code safety}.
      *
      * @param load returns the load of the slots; null while it is not measured
      */
     public ClusterCommands(
-            @Nullable ClusterService cluster, @Nullable SafetyCommands safety, Supplier<@Nullable SlotLoad> load) {
-        this.cluster = cluster;
+            @Nullable ShardService shards, @Nullable SafetyCommands safety, Supplier<@Nullable SlotLoad> load) {
+        this.shards = shards;
         this.safety = safety;
         this.statistics = new SlotStatsCommand(load);
     }
@@ -177,11 +177,11 @@ public final class ClusterCommands {
         safety.leave(call);
     }
 
-    private ClusterService service() {
-        if (cluster == null) {
+    private ShardService service() {
+        if (shards == null) {
             throw new CommandException(Errors.CLUSTER_DISABLED);
         }
-        return cluster;
+        return shards;
     }
 
     private ClusterTopology topology(Call call) {
@@ -190,7 +190,8 @@ public final class ClusterCommands {
 
     private void myId(Call call) {
         call.reply()
-                .bulk(ClusterTopology.idOf(service().self(), Client.of(call)).hex());
+                .bulk(ClusterTopology.idOf(service().cluster().self(), Client.of(call))
+                        .hex());
     }
 
     private void replicas(Call call) {
@@ -214,9 +215,9 @@ public final class ClusterCommands {
     }
 
     private void info(Call call) {
-        SlotTable table = service().table();
-        SlotCoverage coverage = SlotCoverage.of(table, service().reachable());
-        Collection<LinkStats> links = service().links().values();
+        SlotTable table = service().cluster().table();
+        SlotCoverage coverage = SlotCoverage.of(table, service().cluster().reachable());
+        Collection<LinkStats> links = service().cluster().links().values();
         String text = "cluster_state:" + (coverage.isWhole() ? "ok" : "fail")
                 + "\r\ncluster_slots_assigned:" + coverage.assigned()
                 + "\r\ncluster_slots_ok:" + (coverage.assigned() - coverage.failed())
@@ -237,7 +238,7 @@ public final class ClusterCommands {
     }
 
     private void links(Call call) {
-        Map<NodeId, LinkStats> links = service().links();
+        Map<NodeId, LinkStats> links = service().cluster().links();
         ReplyWriter reply = call.reply();
         reply.array(2 * links.size());
         links.forEach((peer, stats) -> {
@@ -265,7 +266,7 @@ public final class ClusterCommands {
 
     private void countFailureReports(Call call) {
         String id = Ascii.string(call.argument(2));
-        boolean known = service().table().members().stream()
+        boolean known = service().cluster().table().members().stream()
                 .anyMatch(member -> member.id().hex().equals(id));
         if (!known) {
             throw new CommandException("ERR Unknown node " + id);
@@ -335,13 +336,13 @@ public final class ClusterCommands {
     }
 
     private void scan(Call call) {
-        ClusterService service = service();
+        ShardService service = service();
         new ClusterScanCommand(call).reply(service);
     }
 
     /** Empties a slot in all databases. Its effect is the one that FLUSHALL has on each slot. */
     private void flushSlot(Call call) {
-        ClusterService service = service();
+        ShardService service = service();
         int index = slotNumber(call, 2);
         boolean hasMode = call.count() == 4
                 && (Arguments.is(call.argument(3), "sync") || Arguments.is(call.argument(3), "async"));

@@ -1,7 +1,7 @@
 package dev.rondo.server.cluster.commands;
 
 import dev.rondo.server.client.Client;
-import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
@@ -67,13 +67,13 @@ final class ClusterScanCommand {
         return tags;
     }
 
-    void reply(ClusterService cluster) {
+    void reply(ShardService shards) {
         Scan scan = new Scan(options);
-        String next = advance(cluster, scan);
+        String next = advance(shards, scan);
         scan.answer(call.reply(), next);
     }
 
-    private String advance(ClusterService cluster, Scan scan) {
+    private String advance(ShardService shards, Scan scan) {
         int onlySlot = namedSlot == ANY ? slotOfPattern : namedSlot;
         String text = Ascii.string(call.argument(1));
         if (text.equals(START_AND_END)) { // any node answers this
@@ -91,7 +91,7 @@ final class ClusterScanCommand {
             return slot < onlySlot ? cursor(onlySlot, 0) : START_AND_END;
         }
         if (!call.keyspace().slot(slot).isServed() || Client.of(call).isAtReplicaPort()) {
-            throw new CommandException(cluster.ownership().refusal(slot, Client.of(call)));
+            throw new CommandException(shards.ownership().refusal(slot, Client.of(call)));
         }
         ScanCursor from = ScanCursor.guidedAt(slot, Long.parseLong(parts.group(1)));
         ScanCursor next = KeyScan.run(call, scan, options.type(), from, onlySlot == ANY ? KeySlot.SLOTS - 1 : slot);

@@ -6,11 +6,11 @@ import dev.rondo.membership.MemberState;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.client.Client;
-import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.routing.ClientRouting;
 import dev.rondo.server.cluster.routing.ReplicaNodes;
 import dev.rondo.server.cluster.routing.ReplicaNodes.Replica;
 import dev.rondo.server.cluster.routing.ServedRange;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * shown as connected: it may not accept clients yet, and clients that know only CLUSTER SLOTS don't know it.
  */
 final class ClusterTopology {
-    private final ClusterService service;
+    private final ShardService service;
     private final boolean withTls;
     private final boolean isAtReplicaPort;
     private final NodeId myId;
@@ -41,14 +41,14 @@ final class ClusterTopology {
     private final Set<Identity> reachable;
     private @Nullable Map<Member, List<ServedRange>> runsByPrimary; // null until needed
 
-    ClusterTopology(ClusterService service, Client client) {
+    ClusterTopology(ShardService service, Client client) {
         service.claims().noteClient();
         this.service = service;
         this.withTls = client.connection().usesTls();
         this.isAtReplicaPort = client.isAtReplicaPort();
-        this.myId = idOf(service.self(), client);
-        this.table = service.table();
-        this.reachable = Identity.ofAll(service.reachable());
+        this.myId = idOf(service.cluster().self(), client);
+        this.table = service.cluster().table();
+        this.reachable = Identity.ofAll(service.cluster().reachable());
         ClientRouting.Layout layout = service.clientRouting().layout(withTls);
         this.served = layout.served();
         this.present = layout.members();
@@ -69,8 +69,8 @@ final class ClusterTopology {
         List<Member> members = new ArrayList<>(present);
         Set<NodeId> ids = present.stream().map(Member::id).collect(Collectors.toSet());
         Set<String> addresses = present.stream().map(Member::address).collect(Collectors.toCollection(HashSet::new));
-        for (Member known : service.known()) {
-            boolean hasLeft = service.bus().table().state(known.id()) == MemberState.LEAVING;
+        for (Member known : service.cluster().known()) {
+            boolean hasLeft = service.cluster().bus().table().state(known.id()) == MemberState.LEAVING;
             if (!ids.contains(known.id()) && !hasLeft && addresses.add(known.address())) {
                 members.add(known);
             }
@@ -87,7 +87,9 @@ final class ClusterTopology {
 
     /** The id of this node's shard, which is that of its primary. */
     NodeId myShard() {
-        Member primary = isAtReplicaPort ? service.clientRouting().ownPrimary() : service.self();
+        Member primary = isAtReplicaPort
+                ? service.clientRouting().ownPrimary()
+                : service.cluster().self();
         return primary.id();
     }
 

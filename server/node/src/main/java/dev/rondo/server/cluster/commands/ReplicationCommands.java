@@ -5,8 +5,8 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.membership.Member;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.session.Blocked;
-import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.shard.ReplicaLag;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
@@ -123,19 +123,19 @@ public final class ReplicationCommands {
         }
     }
 
-    private final @Nullable ClusterService cluster;
+    private final @Nullable ShardService shards;
     private final LocalAof log;
     private WriteProgress.@Nullable Source groupLog; // null unless the server is replicated; set before it serves
     private final Map<Client, Waiter> waiters = new ConcurrentHashMap<>();
     private final AtomicBoolean isLookScheduled = new AtomicBoolean();
 
-    /** Creates the commands. On a plain server, {@code cluster} is null, and there are no replicas. */
-    public ReplicationCommands(@Nullable ClusterService cluster, LocalAof log) {
-        this.cluster = cluster;
+    /** Creates the commands. Only a sharded node has {@code shards}. */
+    public ReplicationCommands(@Nullable ShardService shards, LocalAof log) {
+        this.shards = shards;
         this.log = log;
         log.whenChanged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
-        if (cluster != null) {
-            cluster.replication().whenAcknowledged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
+        if (shards != null) {
+            shards.replication().whenAcknowledged(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
         }
     }
 
@@ -171,13 +171,16 @@ public final class ReplicationCommands {
 
     /** Replies as a master, because every node is the primary of its slots, except at the replica port. */
     private void role(Call call) {
-        if (cluster != null && Client.of(call).isAtReplicaPort()) {
-            roleOfReplica(call.reply(), cluster.clientRouting().ownPrimary(), cluster.reachable());
+        if (shards != null && Client.of(call).isAtReplicaPort()) {
+            roleOfReplica(
+                    call.reply(),
+                    shards.clientRouting().ownPrimary(),
+                    shards.cluster().reachable());
             return;
         }
         boolean hidesNodes = Client.of(call).gateway().isInUse();
-        List<ReplicaLag> replicas = cluster == null || hidesNodes ? List.of() : cluster.followers();
-        long offset = cluster == null || hidesNodes ? 0 : cluster.replication().offset();
+        List<ReplicaLag> replicas = shards == null || hidesNodes ? List.of() : shards.followers();
+        long offset = shards == null || hidesNodes ? 0 : shards.replication().offset();
         call.reply().array(3);
         call.reply().bulk("master");
         call.reply().integer(offset);
@@ -214,11 +217,12 @@ public final class ReplicationCommands {
         long replicas = call.longArgument(1);
         long timeoutMs = timeoutMs(call.argument(2));
         BitSet written = Client.of(call).writtenSlots();
-        boolean byQuorum = cluster != null && cluster.authority().commitsByQuorum();
-        int fixedCount = cluster != null && byQuorum ? cluster.authority().replicaCount() : 0;
-        ReplicationProgress progress = cluster == null || byQuorum
+        boolean byQuorum = shards != null && shards.cluster().authority().commitsByQuorum();
+        int fixedCount =
+                shards != null && byQuorum ? shards.cluster().authority().replicaCount() : 0;
+        ReplicationProgress progress = shards == null || byQuorum
                 ? null
-                : cluster.replication().progress(written == null ? new BitSet() : written);
+                : shards.replication().progress(written == null ? new BitSet() : written);
         IntSupplier inShards = progress == null ? () -> fixedCount : progress::replicas;
         IntSupplier reached = writes == null ? inShards : writes::replicasThatReceived;
         Goal goal = new Goal(progress, () -> reached.getAsInt() >= replicas);
@@ -286,8 +290,8 @@ public final class ReplicationCommands {
 
     /** Makes the waiters check regularly which replicas follow their slots, for as long as there are waiters. */
     private void scheduleLook() {
-        if (cluster != null && !waiters.isEmpty() && !isLookScheduled.get() && !isLookScheduled.getAndSet(true)) {
-            cluster.tasks().after(LOOK_MS, this::look);
+        if (shards != null && !waiters.isEmpty() && !isLookScheduled.get() && !isLookScheduled.getAndSet(true)) {
+            shards.cluster().tasks().after(LOOK_MS, this::look);
         }
     }
 

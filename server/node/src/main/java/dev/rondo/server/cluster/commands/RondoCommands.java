@@ -20,17 +20,12 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
-import dev.rondo.server.keyspace.StoredKey;
-import dev.rondo.server.net.Connection;
-import dev.rondo.server.replication.verify.ReplicaDigest;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +39,7 @@ public final class RondoCommands {
 
     private final @Nullable ClusterService cluster;
     private final @Nullable SafetyCommands safety;
+    private final SlotAdmin slots;
     private final Config config;
     private final List<CommandSpec> further;
 
@@ -55,10 +51,12 @@ public final class RondoCommands {
     public RondoCommands(
             @Nullable ClusterService cluster,
             @Nullable SafetyCommands safety,
+            SlotAdmin slots,
             Config config,
             List<CommandSpec> further) {
         this.cluster = cluster;
         this.safety = safety;
+        this.slots = slots;
         this.config = config;
         this.further = further;
     }
@@ -74,9 +72,9 @@ public final class RondoCommands {
                         sub("break-link", -3, this::breakLink),
                         sub("heal-link", 3, this::healLink),
                         sub("heal-all", 2, this::healAll),
-                        sub("rebalance", 2, this::rebalance),
+                        sub("rebalance", 2, slots::rebalance),
                         sub("upgrade", 3, call -> new UpgradeCommand(service()).run(call)),
-                        sub("digest", -2, this::digest),
+                        sub("digest", -2, slots::digest),
                         local(),
                         sub("help", 2, RondoCommands::help))
                 .subcommands(further.toArray(CommandSpec[]::new))
@@ -118,10 +116,6 @@ public final class RondoCommands {
         return cluster;
     }
 
-    private boolean isSharded() {
-        return config.form() == Form.SHARDED;
-    }
-
     // ---- what there is ----
 
     private void nodes(Call call) {
@@ -130,7 +124,8 @@ public final class RondoCommands {
         ReplyWriter reply = call.reply();
         reply.array(members.size());
         for (Member member : members.values()) {
-            reply.map(isSharded() ? 9 : 10);
+            Map<String, String> extra = slots.fieldsOf(member, table);
+            reply.map(9 + extra.size());
             field(reply, "id", member.id().hex());
             field(reply, "address", member.address(Client.of(call).connection().usesTls()));
             field(reply, "bus-port", member.busPort());
@@ -140,9 +135,7 @@ public final class RondoCommands {
             field(reply, "coordinator", member.id().equals(service().bus().coordinator()) ? 1 : 0);
             field(reply, "primary-slots", table.primarySlots(member.id()).cardinality());
             field(reply, "replica-slots", replicas(table, member));
-            if (!isSharded()) {
-                field(reply, "role", table.ownerIndex(member.id(), 0) == 0 ? "primary" : "replica");
-            }
+            extra.forEach((name, value) -> field(reply, name, value));
         }
     }
 
@@ -177,7 +170,7 @@ public final class RondoCommands {
         ReplyWriter reply = call.reply();
         int mark = reply.mark();
         int count = 0;
-        for (SlotTable.Range range : service().clientRouting().ranges()) {
+        for (SlotTable.Range range : slots.ranges(table)) {
             int first = range.first();
             while (first <= range.last()) {
                 List<Member> target = table.target(first);
@@ -218,7 +211,7 @@ public final class RondoCommands {
             field(reply, "broken", broken(cuts, other));
             field(reply, "sent-bytes", stats.sentBytes());
             field(reply, "received-bytes", stats.receivedBytes());
-            field(reply, "backlog-bytes", service().replication().backlog(other.id()));
+            field(reply, "backlog-bytes", service().streams().endpoint().backlog(other.id()));
         }
     }
 
@@ -243,85 +236,6 @@ public final class RondoCommands {
     private static void field(ReplyWriter reply, String name, long value) {
         reply.bulk(name);
         reply.integer(value);
-    }
-
-    /**
-     * RONDO DIGEST [slot]: digests of what this node holds.
-     *
-     * <ul>
-     *   <li>For a slot, the reply has its keys, each with version, expiry and digest.
-     *   <li>Without a slot, the reply has the ids of all primaries: this node, the nodes that it follows, and an empty
-     *       name for replicas that follow no node. Each id has a flat list with four numbers for each run of equal
-     *       slots: first slot, last slot, sequence, digest.
-     * </ul>
-     */
-    private void digest(Call call) {
-        if (!isSharded()) {
-            throw new CommandException(
-                    "ERR A replicated server has no slots. Send RONDO LOCAL and DEBUG DIGEST to each node");
-        }
-        if (call.count() > 3) {
-            throw CommandException.syntax();
-        }
-        if (call.count() == 3) {
-            digestEntries(call);
-            return;
-        }
-        if (!call.mayWait()) {
-            throw new CommandException("ERR RONDO DIGEST takes a while, which a transaction can't wait for");
-        }
-        Connection connection = Client.of(call).connection();
-        service()
-                .replication()
-                .takeInventory()
-                .whenComplete((replicas, failure) -> connection.resume(reply -> {
-                    if (failure == null) {
-                        write(replicas, reply);
-                    } else {
-                        reply.error("ERR The slots can't be summed up: " + failure);
-                    }
-                }));
-        connection.suspend();
-    }
-
-    private static void write(List<ReplicaDigest> replicas, ReplyWriter reply) {
-        Map<String, List<Long>> runs = new TreeMap<>();
-        ReplicaDigest first = null;
-        for (int i = 0; i < replicas.size(); i++) {
-            ReplicaDigest replica = replicas.get(i);
-            first = first == null ? replica : first;
-            if (i + 1 == replicas.size() || !replica.isFollowedBy(replicas.get(i + 1))) {
-                String primary =
-                        replica.primary() == null ? "" : replica.primary().hex();
-                runs.computeIfAbsent(primary, id -> new ArrayList<>())
-                        .addAll(List.of(
-                                (long) first.slot(), (long) replica.slot(), replica.sequence(), replica.digest()));
-                first = null;
-            }
-        }
-        reply.map(runs.size());
-        runs.forEach((primary, numbers) -> {
-            reply.bulk(primary);
-            reply.array(numbers.size());
-            numbers.forEach(reply::integer);
-        });
-    }
-
-    private void digestEntries(Call call) {
-        long slot = call.longArgument(2);
-        if (slot < 0 || slot >= SlotTable.SLOTS) {
-            throw new CommandException("ERR Invalid slot");
-        }
-        List<ReplicaDigest.OfEntry> entries = service().replication().digestEntries((int) slot);
-        call.reply().map(entries.size());
-        for (ReplicaDigest.OfEntry entry : entries) {
-            int database = StoredKey.databaseOf(entry.key());
-            String name = Ascii.string(StoredKey.nameOf(entry.key()));
-            call.reply().bulk(Ascii.bytes(database == 0 ? name : name + " in database " + database));
-            call.reply()
-                    .bulk("version " + entry.version() + ", expiry " + entry.expireAtMs() + ", digest "
-                            + Long.toHexString(entry.digest()));
-        }
     }
 
     // ---- what can be done ----
@@ -368,14 +282,6 @@ public final class RondoCommands {
                 .filter(member -> service().healLink(member.id()))
                 .count();
         call.reply().integer(healed);
-    }
-
-    private void rebalance(Call call) {
-        if (!isSharded()) {
-            throw new CommandException("ERR A replicated server has no slots. FAILOVER moves its primary");
-        }
-        service().bus().replan();
-        call.reply().ok();
     }
 
     private static void help(Call call) {

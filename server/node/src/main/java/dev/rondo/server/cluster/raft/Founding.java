@@ -100,7 +100,7 @@ final class Founding {
         List<@Nullable Heartbeat> heard = heartbeats(others);
         boolean areAllReady = heard.stream().allMatch(heartbeat -> heartbeat != null && heartbeat.member() != null);
         if (file.founders() != null && chosen().isEmpty() && areAllReady && areAllSeedsHere(others)) {
-            file.choose(peerTable.present(RaftCluster.FRESH_NS));
+            file.choose(peerTable.present(PeerTable.FRESH_NS));
         }
         return heard.stream()
                 .filter(heartbeat -> heartbeat != null && !heartbeat.founders().isEmpty())
@@ -124,7 +124,7 @@ final class Founding {
 
     private List<@Nullable Heartbeat> heartbeats(List<NodeId> nodes) {
         return nodes.stream()
-                .map(id -> peerTable.heartbeatOf(id, RaftCluster.FRESH_NS))
+                .map(id -> peerTable.heartbeatOf(id, PeerTable.FRESH_NS))
                 .toList();
     }
 

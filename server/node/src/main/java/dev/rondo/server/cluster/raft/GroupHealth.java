@@ -5,7 +5,6 @@ import dev.rondo.server.cluster.raft.group.GroupPlan;
 import dev.rondo.server.cluster.raft.group.GroupPlanner;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.PlannedNode;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import java.util.ArrayList;
@@ -19,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Says what the groups of the whole cluster lack, by the last heartbeats. Thread-safe. */
 final class GroupHealth {
-    private static final long SILENT_NS = RaftCluster.SILENT_NS;
+    private static final long SILENT_NS = PeerTable.SILENT_NS;
 
+    private final GroupScheme scheme;
     private final PeerTable peerTable;
     private final PlanGossip plans;
 
-    GroupHealth(PeerTable peerTable, PlanGossip plans) {
+    GroupHealth(GroupScheme scheme, PeerTable peerTable, PlanGossip plans) {
+        this.scheme = scheme;
         this.peerTable = peerTable;
         this.plans = plans;
     }
@@ -71,9 +72,7 @@ final class GroupHealth {
     }
 
     private String sentence(long groups, String predicate, String ofOneGroup) {
-        return plans.isUnsharded()
-                ? ofOneGroup
-                : groups + " of " + SlotGroups.GROUPS + " Raft groups " + predicate + ".";
+        return scheme.sentence(ofOneGroup, groups + " of " + scheme.groups() + " Raft groups " + predicate + ".");
     }
 
     /** The voters that no node hears. */
@@ -112,11 +111,9 @@ final class GroupHealth {
         return peerTable.statuses(SILENT_NS).stream().anyMatch(each -> !each.isKnown() || each.has(node));
     }
 
-    /** The number of groups that would lack a voter for want of memory, if some nodes were gone. */
+    /** The number of groups of slot ranges that would lack a voter for want of memory, if some nodes were gone. */
     int groupsWithoutRoom(Set<NodeId> lost) {
-        if (plans.isUnsharded()) {
-            return 0; // the others have all keys already
-        }
+
         List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         GroupPlan plan = plans.plan();
         List<Long> numbers = lost.stream().map(PeerTable::number).toList();

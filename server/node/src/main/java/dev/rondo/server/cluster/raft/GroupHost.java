@@ -20,10 +20,13 @@ import dev.rondo.server.cluster.raft.group.ServedGroups;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.file.Folders;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GroupHost implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(GroupHost.class);
-    private static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long FRESH_NS = PeerTable.FRESH_NS;
     /** A leader stays for at least this time, so that leaderships do not move back and forth. */
     private static final long MIN_LEADERSHIP_NS = TimeUnit.SECONDS.toNanos(2);
 
@@ -78,7 +81,7 @@ final class GroupHost implements AutoCloseable {
     private final int groupCount;
     private final ServedGroups served;
     private final GroupData data;
-    private volatile @Nullable Runnable orderlySwitch; // null in a sharded cluster
+    private volatile @Nullable Runnable orderlySwitch; // null if leaderships move without a drain
     /** By group; changed by the raft thread. */
     private final AtomicReferenceArray<@Nullable Roster> rosters = new AtomicReferenceArray<>(SlotGroups.GROUPS);
     /** The sizes of the groups that this node leads, at the last look. */
@@ -162,13 +165,13 @@ final class GroupHost implements AutoCloseable {
      * Starts the groups of a new cluster that this node should be a first member of, unless it has them already or has
      * left them.
      */
-    void found(List<MemberId> founders) {
+    void found(List<MemberId> founders, GroupScheme scheme) {
         GroupPlan firstPlan =
-                HashedPlan.of(founders.stream().map(MemberId::node).toList());
+                scheme.firstPlan(founders.stream().map(MemberId::node).toList());
         for (int group = 0; group < groupCount; group++) {
             List<Long> nodes = firstPlan.voters(group);
             List<MemberId> first = founders.stream()
-                    .filter(each -> groupCount == 1 || nodes.contains(each.node()))
+                    .filter(each -> nodes.contains(each.node()))
                     .sorted(Comparator.comparingLong(MemberId::node))
                     .toList();
             if (first.contains(identities.in(group))) {
@@ -287,7 +290,7 @@ final class GroupHost implements AutoCloseable {
                 identities.departures(),
                 led,
                 seen,
-                false);
+                NodeDetails.getDefaultInstance());
     }
 
     private List<Long> otherNodes(List<MemberId> some) {
@@ -332,8 +335,10 @@ final class GroupHost implements AutoCloseable {
         }
     }
 
-    DiskBudget disk() {
-        return disk;
+    /** @param memory that of the keys, which decides how much disk they need */
+    DiskReport diskReport(NodeMemory memory) {
+        long maxBytes = memory.rules().maxBytes();
+        return disk.report(maxBytes > 0 ? maxBytes : memory.usage().dataBytes());
     }
 
     /** Measures the disk in the background if that is due or the log has grown, and makes room if it must. */
@@ -350,7 +355,7 @@ final class GroupHost implements AutoCloseable {
         });
     }
 
-    void limit(PeerDisks.Limits limits) {
+    void limit(DiskLimits limits) {
         node.pauseFollowing(group -> (limits.paused() >>> group & 1) != 0);
         data.paused(limits.paused());
         served.capacityBytes(disk.capacityBytes());

@@ -1,13 +1,14 @@
 package dev.rondo.server.cluster.raft;
 
 import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.routing.DueSlots;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.util.function.IntPredicate;
 
 /** Finds the slots that wait for a leader, so that requests can wait too. Thread-safe. Takes no lock of a slot. */
-final class LeaderlessSlots {
+final class LeaderlessSlots implements DueSlots {
     private static final int NONE = -1;
 
     private final Keyspace keyspace;
@@ -20,7 +21,8 @@ final class LeaderlessSlots {
         this.mayWaitForGroup = mayWaitForGroup;
     }
 
-    boolean isDue(Slot slot) {
+    @Override
+    public boolean isDue(Slot slot) {
         return !slot.isServed()
                 && !isServedElsewhere.test(slot.index())
                 && mayWaitForGroup.test(SlotGroups.of(slot.index()));
@@ -30,7 +32,8 @@ final class LeaderlessSlots {
      * Asks for all groups, even after one that is due. The time for which requests may wait for a group begins with the
      * first question. If it began for one group after the other, a command would wait for the sum of these times.
      */
-    int next(int from) {
+    @Override
+    public int nextDue(int from) {
         int next = NONE;
         for (int i = from; i < KeySlot.SLOTS; i = nextEdge(i)) {
             if (isDue(keyspace.slot(i)) && next == NONE) {

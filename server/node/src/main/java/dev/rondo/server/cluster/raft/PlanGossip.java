@@ -3,19 +3,16 @@ package dev.rondo.server.cluster.raft;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.raft.group.GroupPlan;
-import dev.rondo.server.cluster.raft.group.GroupPlanner;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.NodeProfile;
 import dev.rondo.server.cluster.raft.group.PlannedNode;
-import dev.rondo.server.cluster.raft.group.ReplicaPlanner;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.NodeMemory;
-import dev.rondo.server.proto.RaftProtos.NodeStatus;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import dev.rondo.server.proto.RaftProtos.PlacementStatus;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -38,20 +35,19 @@ final class PlanGossip {
     private static final long MAX_SURVEY_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long SILENT_NS = RaftCluster.SILENT_NS;
+    private static final long SILENT_NS = PeerTable.SILENT_NS;
     private static final Logger log = LoggerFactory.getLogger(PlanGossip.class);
-
-    private record Heard(PlacementStatus status, long atNs) {}
 
     private final long self;
     private final String clientAddress;
+    private final GroupScheme scheme;
     private final PeerTable peerTable;
     private final NodeMemory memory;
     private final GroupAdmission admission;
     private final Supplier<PlacementSettings> settings;
     private final LongSupplier nanoTime;
     private final long startedNs;
-    private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
+
     /** The dead nodes that an operator has removed through this node, while groups may still have them. */
     private final Set<Long> removed = ConcurrentHashMap.newKeySet();
 
@@ -62,12 +58,14 @@ final class PlanGossip {
 
     PlanGossip(
             Member self,
+            GroupScheme scheme,
             PeerTable peerTable,
             Keyspace keyspace,
             Supplier<PlacementSettings> settings,
             LongSupplier nanoTime) {
         this.self = PeerTable.number(self.id());
         this.clientAddress = self.address();
+        this.scheme = scheme;
         this.peerTable = peerTable;
         this.memory = keyspace.memory();
         this.admission = new GroupAdmission(this.self, keyspace);
@@ -79,23 +77,12 @@ final class PlanGossip {
 
     /** The plan that the leaders follow. */
     GroupPlan plan() {
-        if (isUnsharded()) {
-            return newest.ledBy(self); // so the primary stays where it is
-        }
-        return newest;
-    }
-
-    /** Whether there is one group, which every node belongs to. */
-    boolean isUnsharded() {
-        return peerTable.groupCount() == 1;
+        return scheme.goal(newest, self);
     }
 
     /** The number of voters that a group has if there are enough nodes. */
     int wantedVoters() {
-        if (isUnsharded()) {
-            return newest.voters(0).size();
-        }
-        return GroupPlanner.votersFor(settings.get().replicas());
+        return scheme.wantedVoters(newest, settings.get().replicas());
     }
 
     /** How long nodes tell each other when they last heard a node. One that starts later must learn that it is gone. */
@@ -109,8 +96,7 @@ final class PlanGossip {
 
     /** Whether a node has room for a group. */
     boolean admits(long node, int group) {
-        Heard last = heard.get(node);
-        return last != null && (last.status.getAdmitted() >>> group & 1) != 0;
+        return (statusOf(node).getAdmitted() >>> group & 1) != 0;
     }
 
     /** Why this node has no room for the keys of a replicated server, as a sentence; null if it has. */
@@ -125,14 +111,19 @@ final class PlanGossip {
 
     /** Whether a node without a cluster misses one of the nodes that it was told to join. */
     boolean awaitsSeeds(NodeId node) {
-        Heard last = heard.get(PeerTable.number(node));
-        return last != null && last.status.getAwaitsSeeds();
+        return statusOf(PeerTable.number(node)).getAwaitsSeeds();
     }
 
     /** Whether a node without a cluster has the data of a single server. */
     boolean bringsData(NodeId node) {
-        Heard last = heard.get(PeerTable.number(node));
-        return last != null && last.status.getBringsData();
+        return statusOf(PeerTable.number(node)).getBringsData();
+    }
+
+    private PlacementStatus statusOf(long node) {
+        PeerTable.Report last = peerTable.reportOf(node);
+        return last == null
+                ? PlacementStatus.getDefaultInstance()
+                : last.details().getPlacement();
     }
 
     /** Takes a dead node out of its groups. */
@@ -164,9 +155,8 @@ final class PlanGossip {
         return status;
     }
 
-    /** Takes the heartbeat of a node, which can be this one. */
-    void heard(NodeId from, NodeStatus message) {
-        PlacementStatus status = message.getPlacement();
+    /** Takes the plan in a heartbeat, if it has a newer one. */
+    void heard(PlacementStatus status) {
         if (status.getPlanCount() > 0) {
             adopt(new GroupPlan(
                     status.getPlanEpoch(),
@@ -174,8 +164,6 @@ final class PlanGossip {
                             .map(PlacementStatus.Voters::getNodesList)
                             .toList()));
         }
-        heard.put(PeerTable.number(from), new Heard(status, nanoTime.getAsLong()));
-        status.getRemovedList().forEach(peerTable::retires);
     }
 
     private synchronized void adopt(GroupPlan plan) {
@@ -183,11 +171,7 @@ final class PlanGossip {
     }
 
     private Stream<PlacementStatus> fresh() {
-        return heard.values().stream().filter(this::isFresh).map(Heard::status);
-    }
-
-    private boolean isFresh(Heard last) {
-        return nanoTime.getAsLong() - last.atNs <= SILENT_NS;
+        return peerTable.details(SILENT_NS).values().stream().map(NodeDetails::getPlacement);
     }
 
     // ---- planning ----
@@ -208,7 +192,7 @@ final class PlanGossip {
         if (isPlanner && (areAllKnown || nowNs - startedNs > MAX_SURVEY_NS)) {
             replan(statuses);
         }
-        admitted = isUnsharded() ? admission.admitAllKeys(statuses.get(0)) : admission.admit(plan(), statuses);
+        admitted = scheme.admit(admission, plan(), statuses);
         awaitingGroups = awaitingGroups(statuses);
     }
 
@@ -217,9 +201,7 @@ final class PlanGossip {
         if (fresh().anyMatch(each -> each.getPlanEpoch() > last.epoch())) {
             return; // that plan comes with the next heartbeat
         }
-        GroupPlan next = isUnsharded()
-                ? ReplicaPlanner.plan(last, statuses.get(0), nodes(last, statuses))
-                : GroupPlanner.plan(last, statuses, nodes(last, statuses), wantedVoters());
+        GroupPlan next = scheme.nextPlan(last, statuses, nodes(last, statuses), wantedVoters());
         if (next.epoch() != last.epoch()) {
             adopt(next);
             long moving = IntStream.range(0, statuses.size())
@@ -250,33 +232,31 @@ final class PlanGossip {
     }
 
     private PlannedNode node(long number) {
-        Heard last = heard.get(number);
-        NodeProfile profile = last == null
-                ? NodeProfile.UNKNOWN
-                : new NodeProfile(
-                        last.status.getZone(),
-                        last.status.getWeight(),
-                        last.status.getCapacityBytes(),
-                        last.status.getCache());
-        return new PlannedNode(number, state(number, last), profile);
+        PeerTable.Report last = peerTable.reportOf(number);
+        return new PlannedNode(
+                number,
+                state(number, last),
+                last == null ? NodeProfile.UNKNOWN : profile(last.details().getPlacement()));
     }
 
-    private PlannedNode.State state(long number, @Nullable Heard last) {
+    private static NodeProfile profile(PlacementStatus status) {
+        return new NodeProfile(status.getZone(), status.getWeight(), status.getCapacityBytes(), status.getCache());
+    }
+
+    private PlannedNode.State state(long number, PeerTable.@Nullable Report last) {
         if (peerTable.isRetired(number)) {
             return PlannedNode.State.LEAVING;
         }
         if (peerTable.silenceNs(number) > awayNs() || last != null && hasSuccessor(number, last)) {
             return PlannedNode.State.OVERDUE;
         }
-        return last != null && isFresh(last) ? PlannedNode.State.UP : PlannedNode.State.AWAY;
+        return last != null && last.ageNs() <= SILENT_NS ? PlannedNode.State.UP : PlannedNode.State.AWAY;
     }
 
     /** Whether another node has spoken from the same address since. */
-    private boolean hasSuccessor(long number, Heard last) {
-        return heard.entrySet().stream()
-                .filter(each -> each.getKey() != number)
-                .map(Map.Entry::getValue)
-                .anyMatch(each -> each.atNs - last.atNs > 0
-                        && each.status.getClientAddress().equals(last.status.getClientAddress()));
+    private boolean hasSuccessor(long number, PeerTable.Report last) {
+        String address = last.details().getPlacement().getClientAddress();
+        return peerTable.detailsAfter(number).stream()
+                .anyMatch(each -> each.getPlacement().getClientAddress().equals(address));
     }
 }

@@ -15,7 +15,6 @@ import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.file.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -36,11 +35,6 @@ public record RaftFolder(Path path) {
 
     /** The id of a cluster, and the groups of which a folder has a state. */
     public record Contents(String cluster, List<StoredGroup> groups, @Nullable String damage) {}
-
-    /** The forms have different folders, because neither can read the log of the other. */
-    public static RaftFolder in(Path dataFolder, Form form) {
-        return new RaftFolder(dataFolder.resolve(form == Form.REPLICATED ? "replicated" : "raft"));
-    }
 
     /** Whether the node has ever belonged to a cluster. Before that, the folder has no data. */
     public boolean hasCluster() {

@@ -1,27 +1,53 @@
 package dev.rondo.server.cluster.raft;
 
-import dev.rondo.membership.NodeId;
-import dev.rondo.server.backup.node.CommonCut;
+import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.cluster.Replicator;
 import dev.rondo.server.cluster.raft.data.GroupData;
-import dev.rondo.server.cluster.raft.peer.PeerSender;
-import org.jspecify.annotations.Nullable;
+import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.metrics.Metrics;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 
-/** What a replicated server or a sharded cluster adds to its Raft groups. Thread-safe. */
-public interface RaftForm extends AutoCloseable {
-    GroupData data();
+/** What a replicated server or a sharded cluster adds to its Raft groups. Thread-safe, except where noted. */
+public abstract sealed class RaftForm permits ReplicatedForm, ShardedForm {
 
-    /** Called ten times a second, by one thread. */
-    default void tick() {}
+    RaftForm() {}
 
-    /** Takes a message of the kind {@link PeerSender.Kind#TRANSACTION}. */
-    default void received(NodeId from, byte[] body) {}
+    abstract GroupData data();
 
-    /** Null if no transaction spans several nodes. */
-    default @Nullable CommonCut commonCut() {
-        return null;
+    /** Decides when the clients' replies may leave. */
+    public CommitMode commitMode() {
+        return data().commits();
     }
 
+    /** Called once, when the node has opened its log. */
+    void opened(GroupHost host) {}
+
+    /** Called ten times a second, by the timer thread. */
+    void tick() {}
+
+    /** Adds to the next heartbeat of this node. Called by the timer thread. */
+    void addTo(NodeDetails.Builder details) {}
+
+    /** Whether clients wait for a leader that was just heard of, so that the next tick would be too late. */
+    boolean mustAnnounceLeader() {
+        return false;
+    }
+
+    /** Called by the timer thread after each look at the leaders.  The tables are equal if nothing is new. */
+    abstract void leadersShown(SlotTable previous, SlotTable next);
+
+    /** Adds to the section of INFO. */
+    void describe(InfoText text) {}
+
+    void addTo(Metrics metrics) {}
+
+    /** Hands the leaderships to other voters before a stop, and waits for that. */
+    abstract void handOver(GroupHost host);
+
+    /** See {@link Replicator#drain}. */
+    void drain(long timeoutMs) {}
+
     /** Called after the groups have stopped. */
-    @Override
-    default void close() {}
+    void close() {}
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.raft;
 
+import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.raft.node.NodeOptions;
@@ -17,19 +18,27 @@ import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.dispatch.Scripts;
+import dev.rondo.server.group.Group;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.metrics.InfoText;
+import dev.rondo.server.metrics.Metrics;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** A replicated server: one Raft group that owns all slots of all databases. Thread-safe. */
-public final class ReplicatedForm implements RaftForm {
+public final class ReplicatedForm extends RaftForm {
     private static final int GROUP = 0;
 
+    private final RaftParts raft;
+    private final ReplicatedGroup group;
     private final GroupData data;
     private final GroupLog log;
 
-    public ReplicatedForm(
-            GroupParts parts, CommandStats stats, Scripts scripts, CommitRules rules, NodeOptions options) {
+    public ReplicatedForm(RaftParts raft, CommandStats stats, Scripts scripts, CommitRules rules, NodeOptions options) {
+        this.raft = raft;
+        GroupParts parts = raft.groupParts;
         Databases databases = parts.databases();
         GroupState state = new GroupState(
                 new WholeKeyspace(databases, parts.commands(), stats, scripts.cache()),
@@ -38,6 +47,7 @@ public final class ReplicatedForm implements RaftForm {
                 new Quarantine(databases));
         this.data = new GroupData(parts, List.of(state), options, rules, null);
         this.log = state.log();
+        this.group = new ReplicatedGroup(raft, () -> data.isRepairing(GROUP));
         scripts.cache().listener(new ScriptRecorder(log, () -> parts.served().refuses(GROUP)));
     }
 
@@ -53,8 +63,13 @@ public final class ReplicatedForm implements RaftForm {
         return NodeOptions.of(1, acknowledgement, Runtime.getRuntime().maxMemory());
     }
 
+    /** The nodes as a primary with replicas. */
+    public Group group() {
+        return group;
+    }
+
     @Override
-    public GroupData data() {
+    GroupData data() {
         return data;
     }
 
@@ -72,5 +87,49 @@ public final class ReplicatedForm implements RaftForm {
     /** What WAIT and WAITAOF wait for. */
     public WriteProgress.Source writes() {
         return new LogProgress(log, data.commits());
+    }
+
+    @Override
+    void opened(GroupHost host) {
+        group.transferBy(() -> host.passOnAll(raft.peers));
+        host.switchBy(group::resign);
+    }
+
+    @Override
+    void addTo(NodeDetails.Builder details) {
+        details.setReplica(group.report(log.offset()));
+    }
+
+    @Override
+    boolean mustAnnounceLeader() {
+        return group.hasNews();
+    }
+
+    @Override
+    void leadersShown(SlotTable previous, SlotTable next) {
+        group.look();
+    }
+
+    @Override
+    void describe(InfoText text) {
+        group.describe(text);
+    }
+
+    @Override
+    void addTo(Metrics metrics) {
+        group.addTo(metrics);
+    }
+
+    @Override
+    void handOver(GroupHost host) {
+        group.handOver();
+    }
+
+    @Override
+    void drain(long timeoutMs) {
+        long endNs = raft.runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        while (raft.served.waitingBytes() > 0 && raft.runtime.nanoTime() - endNs < 0) {
+            raft.runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
+        }
     }
 }

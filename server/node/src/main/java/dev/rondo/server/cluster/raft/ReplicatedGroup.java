@@ -20,10 +20,7 @@ import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.proto.RaftProtos.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -35,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicatedGroup implements Group {
     private static final Logger log = LoggerFactory.getLogger(ReplicatedGroup.class);
     private static final int GROUP = 0;
-    private static final long SILENT_NS = RaftCluster.SILENT_NS;
+    private static final long SILENT_NS = PeerTable.SILENT_NS;
 
     /** A group passes through unfit sizes while nodes join. The log warns only of one that lasts. */
     private static final long SETTLED_NS = TimeUnit.SECONDS.toNanos(10);
@@ -59,13 +56,13 @@ final class ReplicatedGroup implements Group {
     private final Member self;
     private final PeerTable peers;
     private final ServedGroups served;
-    private final Map<NodeId, Member> met;
-    private final Runnable passOn;
+    private final MetMembers met;
     private final BooleanSupplier isRepairing;
     private final PrimarySwitch primarySwitch;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
-    private final Map<NodeId, ReplicaStatus> replicas = new ConcurrentHashMap<>();
+
     private final OffsetHistory offsets = new OffsetHistory();
+    private volatile Runnable passOn = () -> {};
     private volatile int sentinelPort;
 
     /** The last report of a primary. It outlasts that primary. */
@@ -75,27 +72,20 @@ final class ReplicatedGroup implements Group {
     private long resizedAtNs;
     private boolean hasWarned;
 
-    /**
-     * @param met all nodes that this one has met; the caller keeps it current
-     * @param passOn transfers the leadership, and waits for some time until another node has it
-     * @param isRepairing whether a replica is fetching keys from this node
-     */
-    ReplicatedGroup(
-            NodeRuntime runtime,
-            Member self,
-            PeerTable peers,
-            ServedGroups served,
-            Map<NodeId, Member> met,
-            Runnable passOn,
-            BooleanSupplier isRepairing) {
-        this.runtime = runtime;
+    /** @param isRepairing whether a replica is fetching keys from this node */
+    ReplicatedGroup(RaftParts parts, BooleanSupplier isRepairing) {
+        this.runtime = parts.runtime;
         this.primarySwitch = new PrimarySwitch(runtime, () -> awaitHealthyReplica(MAX_REPAIR_NS), this::transfer);
         this.isRepairing = isRepairing;
-        this.self = self;
-        this.peers = peers;
-        this.served = served;
-        this.met = met;
-        this.passOn = passOn;
+        this.self = parts.service.self();
+        this.peers = parts.peers;
+        this.served = parts.served;
+        this.met = parts.members;
+    }
+
+    /** @param action transfers the leadership, and waits for some time until another node has it */
+    void transferBy(Runnable action) {
+        passOn = action;
     }
 
     @Override
@@ -114,7 +104,7 @@ final class ReplicatedGroup implements Group {
             return self;
         }
         List<NodeId> nodes = peers.groups(SILENT_NS).get(GROUP);
-        return nodes.isEmpty() || nodes.get(0).equals(self.id()) ? null : met.get(nodes.get(0));
+        return nodes.isEmpty() || nodes.get(0).equals(self.id()) ? null : met.find(nodes.get(0));
     }
 
     @Override
@@ -130,11 +120,15 @@ final class ReplicatedGroup implements Group {
         List<Long> loaded =
                 peers.ready(GROUP, SILENT_NS).stream().map(MemberId::node).toList();
         List<GroupMember> members = new ArrayList<>();
-        new TreeMap<>(met).forEach((id, member) -> {
+        met.all().forEach(member -> {
+            NodeId id = member.id();
             long node = PeerTable.number(id);
             boolean isUp = id.equals(self.id()) || alive.contains(node);
             if (isUp || known.has(node)) {
-                ReplicaStatus own = replicas.getOrDefault(id, ReplicaStatus.getDefaultInstance());
+                PeerTable.Report last = peers.reportOf(node);
+                ReplicaStatus own = last == null
+                        ? ReplicaStatus.getDefaultInstance()
+                        : last.details().getReplica();
                 boolean isVoter = known.voters().contains(node);
                 boolean isInSync = known.inSync().contains(node) && loaded.contains(node);
                 long lagSeconds = offsets.lagSeconds(own.getOffset(), runtime.nanoTime());
@@ -183,16 +177,10 @@ final class ReplicatedGroup implements Group {
         } else {
             offsets.clear();
         }
-        ReplicaStatus own = ReplicaStatus.newBuilder()
+        return ReplicaStatus.newBuilder()
                 .setSentinelPort(sentinelPort)
                 .setOffset(offset)
                 .build();
-        heard(self.id(), own);
-        return own;
-    }
-
-    void heard(NodeId from, ReplicaStatus report) {
-        replicas.put(from, report);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package dev.rondo.server.cluster.raft;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.Acknowledgement;
 import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.node.CommonCut;
-import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.raft.data.GroupData;
 import dev.rondo.server.cluster.raft.data.GroupParts;
 import dev.rondo.server.cluster.raft.data.GroupState;
@@ -14,21 +14,27 @@ import dev.rondo.server.cluster.raft.data.SlotAccess;
 import dev.rondo.server.cluster.raft.data.SlotRange;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
+import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.cluster.transaction.MetadataEffects;
 import dev.rondo.server.cluster.transaction.Transactions;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
-import dev.rondo.server.replication.state.SlotStates;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** A sharded cluster: each Raft group owns a range of slots, and transactions can span groups. Thread-safe. */
-public final class ShardedForm implements RaftForm {
-    private final GroupParts parts;
+public final class ShardedForm extends RaftForm {
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    private final RaftParts raft;
+    private final ShardService shards;
+    private final LeaderWaitTimeout leaderWait;
     private final NodeId self;
     private final Consumer<Slot> slotLeft;
     private final GroupData data;
@@ -37,28 +43,26 @@ public final class ShardedForm implements RaftForm {
 
     /** @param slotLeft called, under the slot's lock, when this node no longer serves the slot */
     public ShardedForm(
-            GroupParts parts,
-            NodeId self,
-            SlotStates slots,
-            Redirections redirections,
-            EffectApplier applier,
-            CommitRules rules,
-            Consumer<Slot> slotLeft) {
-        NodeRuntime runtime = parts.runtime();
-        this.parts = parts;
-        this.self = self;
+            RaftParts raft, ShardService shards, EffectApplier applier, CommitRules rules, Consumer<Slot> slotLeft) {
+        GroupParts parts = raft.groupParts;
+        NodeRuntime runtime = raft.runtime;
+        this.raft = raft;
+        this.shards = shards;
+        this.self = raft.service.self().id();
+        this.leaderWait = new LeaderWaitTimeout(runtime::nanoTime);
+        shards.waitFor(new LeaderlessSlots(shards.keyspace(), this::isServedElsewhere, leaderWait::mayWait));
         this.slotLeft = slotLeft;
         EffectApplier effects = new MetadataEffects(applier);
         List<GroupState> states = IntStream.range(0, SlotGroups.GROUPS)
                 .mapToObj(group -> new GroupState(
                         new SlotRange(parts.databases(), group, parts.commands(), effects),
-                        new SlotAccess(group, slots, new SlotEvents()),
+                        new SlotAccess(group, shards.replication().states(), new SlotEvents()),
                         parts.commands(),
                         new Quarantine(parts.databases())))
                 .toList();
         NodeOptions options = NodeOptions.of(
                 SlotGroups.GROUPS, Acknowledgement.SYNCED, Runtime.getRuntime().maxMemory());
-        this.data = new GroupData(parts, states, options, rules, redirections);
+        this.data = new GroupData(parts, states, options, rules, new Redirects());
         this.transactionThread = runtime.newExecutor("slot-transactions", 1);
         this.transactions = new Transactions(
                 new TransactionGroups(parts.served(), data, self, parts.peers()::leader, this::send),
@@ -69,53 +73,82 @@ public final class ShardedForm implements RaftForm {
                 parts.clock()::nowMs,
                 transactionThread);
         data.commits().transactions(transactions);
+        raft.messenger.receiveCopies(PeerSender.Kind.TRANSACTION, transactions::received);
     }
 
-    /** Sends clients where the cluster's slot table says. */
-    public static Redirections redirectionsOf(ClusterService service) {
-        return new Redirections() {
-            @Override
-            public boolean isElsewhere(int slot) {
-                return service.isServedElsewhere(slot);
-            }
-
-            @Override
-            public String error(int slot, boolean withTls) {
-                return service.ownership().refusal(slot, withTls);
-            }
-        };
+    /** Others can hear of a new leader before its slots and table are ready. It must not send their clients back. */
+    private boolean isServedElsewhere(int slot) {
+        return raft.served.of(SlotGroups.of(slot)) == null
+                && shards.clientRouting().isElsewhere(slot);
     }
 
     private void send(NodeId to, byte[] body) {
         if (to.equals(self)) {
-            received(to, body);
+            transactions.received(to, body);
         } else {
-            parts.sender().send(to, PeerSender.Kind.TRANSACTION, body);
+            raft.messenger.send(to, PeerSender.Kind.TRANSACTION, body);
         }
     }
 
     @Override
-    public void received(NodeId from, byte[] body) {
-        transactions.received(from, body);
-    }
-
-    @Override
-    public GroupData data() {
+    GroupData data() {
         return data;
     }
 
     @Override
-    public void tick() {
+    void tick() {
         transactions.tick();
+        lookForMajorities();
     }
 
+    /** Ends the wait of requests for groups that can't elect a leader on this node's side of a split. */
+    private void lookForMajorities() {
+        boolean isCutOff = false;
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            isCutOff |= leaderWait.looked(group, raft.peers.mayHearMajority(group, PeerTable.FRESH_NS));
+        }
+        if (isCutOff) {
+            shards.releaseParked();
+        }
+    }
+
+    /** Redirects clients to the new leaders, and lets requests go on that wait for one. */
     @Override
+    void leadersShown(SlotTable previous, SlotTable next) {
+        if (next.epoch() != previous.epoch()) {
+            shards.clientRouting().tableChanged(previous, next);
+            shards.clientRouting().lookWhoIsGone();
+            shards.releaseParked();
+        } else if (leaderWait.hasEnded()) {
+            shards.releaseParked();
+        }
+        for (int group = 0; group < SlotGroups.GROUPS; group++) {
+            if (raft.served.of(group) != null || shards.clientRouting().isElsewhere(SlotGroups.first(group))) {
+                leaderWait.leaderFound(group); // perhaps the same one again, so the table need not have changed
+            }
+        }
+    }
+
+    /** First waits while the other members of a group need keys that only this node has. They would quarantine them. */
+    @Override
+    void handOver(GroupHost host) {
+        long endNs = raft.runtime.nanoTime() + ReplicatedGroup.MAX_REPAIR_NS;
+        while (raft.runtime.nanoTime() - endNs < 0
+                && IntStream.range(0, SlotGroups.GROUPS)
+                        .anyMatch(group -> data.isRepairing(group)
+                                && raft.peers.ready(group, PeerTable.FRESH_NS).isEmpty())) {
+            raft.runtime.pause(POLL_NS);
+        }
+        host.passOnAll(raft.peers);
+    }
+
+    /** Lets a backup see each transaction on all nodes or on none. */
     public CommonCut commonCut() {
         return transactions.commonCut();
     }
 
     @Override
-    public void close() {
+    void close() {
         transactionThread.shutdown();
     }
 
@@ -128,6 +161,19 @@ public final class ShardedForm implements RaftForm {
         @Override
         public void servesNoMore(Slot slot) {
             slotLeft.accept(slot);
+        }
+    }
+
+    /** Sends clients where the cluster's slot table says. */
+    private final class Redirects implements Redirections {
+        @Override
+        public boolean isElsewhere(int slot) {
+            return shards.clientRouting().isElsewhere(slot);
+        }
+
+        @Override
+        public String error(int slot, boolean withTls) {
+            return shards.ownership().refusal(slot, withTls);
         }
     }
 }

@@ -1,10 +1,9 @@
 /**
- * The commit mode {@code raft}: the slots are divided into Raft groups, and the leader of a group serves its slots.
+ * Replicates with Raft groups. A group owns a set of slots, and its leader serves them.
  *
- * <p>{@link dev.rondo.server.cluster.raft.RaftCluster} is the entry point. {@code SlotStateMachine} keeps the slots
- * equal to the Raft log, {@code RaftCommits} holds the replies until a majority has the writes, {@code
- * CheckpointFolder} and {@code CheckpointTransfers} have the contents of checkpoints, {@code PeerTable} knows the
- * members of the groups. {@link dev.rondo.server.cluster.transaction.Transactions} runs requests over several slots.
+ * <p>Start with {@code RaftCluster}, which drives the other parts. {@code GroupHost} runs the groups of this node, and
+ * {@code Heartbeats} tells the other nodes of them. {@code ReplicatedForm} and {@code ShardedForm} add what only one
+ * form needs. The subpackage {@code data} keeps the keys equal to the log.
  */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.cluster.raft;

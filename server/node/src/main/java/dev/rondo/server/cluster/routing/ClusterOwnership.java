@@ -28,7 +28,7 @@ public final class ClusterOwnership implements Ownership {
     private final FormerSlots formerSlots;
     private final IntPredicate hasShardSubscribers;
     private final BooleanSupplier isLeaving;
-    private final Supplier<SlotAuthority> authority;
+    private final Supplier<DueSlots> due;
     private final ServingLease lease;
     private volatile long redirectedAtNs;
 
@@ -41,7 +41,7 @@ public final class ClusterOwnership implements Ownership {
             FormerSlots formerSlots,
             IntPredicate hasShardSubscribers,
             BooleanSupplier isLeaving,
-            Supplier<SlotAuthority> authority,
+            Supplier<DueSlots> due,
             ServingLease lease) {
         this.runtime = runtime;
         this.redirectedAtNs = runtime.nanoTime();
@@ -52,7 +52,7 @@ public final class ClusterOwnership implements Ownership {
         this.formerSlots = formerSlots;
         this.hasShardSubscribers = hasShardSubscribers;
         this.isLeaving = isLeaving;
-        this.authority = authority;
+        this.due = due;
         this.lease = lease;
     }
 
@@ -89,12 +89,12 @@ public final class ClusterOwnership implements Ownership {
 
     @Override
     public boolean isDue(Slot slot) {
-        return authority.get().isDue(slot);
+        return due.get().isDue(slot);
     }
 
     @Override
     public int nextDue(int from) {
-        return authority.get().nextDue(from);
+        return due.get().nextDue(from);
     }
 
     @Override

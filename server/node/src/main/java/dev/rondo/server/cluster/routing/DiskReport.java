@@ -2,7 +2,7 @@ package dev.rondo.server.cluster.routing;
 
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
-import java.nio.ByteBuffer;
+import dev.rondo.server.proto.RaftProtos.DiskStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,21 +14,26 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskReport(
         long logBytes, long checkpointBytes, long freeBytes, long totalBytes, long neededBytes, boolean isFull) {
-    private static final int BYTES = 5 * Long.BYTES + 1;
 
-    public byte[] toBytes() {
-        return ByteBuffer.allocate(BYTES)
-                .putLong(logBytes)
-                .putLong(checkpointBytes)
-                .putLong(freeBytes)
-                .putLong(totalBytes)
-                .putLong(neededBytes)
-                .put((byte) (isFull ? 1 : 0))
-                .array();
+    public DiskStatus toMessage() {
+        return DiskStatus.newBuilder()
+                .setLogBytes(logBytes)
+                .setCheckpointBytes(checkpointBytes)
+                .setFreeBytes(freeBytes)
+                .setTotalBytes(totalBytes)
+                .setNeededBytes(neededBytes)
+                .setFull(isFull)
+                .build();
     }
 
-    public static DiskReport read(ByteBuffer in) {
-        return new DiskReport(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.get() != 0);
+    public static DiskReport of(DiskStatus message) {
+        return new DiskReport(
+                message.getLogBytes(),
+                message.getCheckpointBytes(),
+                message.getFreeBytes(),
+                message.getTotalBytes(),
+                message.getNeededBytes(),
+                message.getFull());
     }
 
     /** What is wrong with the disk, as a sentence; null if nothing is. */

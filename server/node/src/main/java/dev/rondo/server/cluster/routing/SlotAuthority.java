@@ -2,8 +2,10 @@ package dev.rondo.server.cluster.routing;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.placement.report.MemoryReport;
+import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.server.keyspace.Slot;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -21,17 +23,15 @@ public interface SlotAuthority {
      */
     void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing);
 
-    /** Repeats requests to other nodes that have had no result. Called regularly. */
-    void retry();
+    /** See {@link ClusterListener#slotInventory}. Raft groups place themselves, and report nothing. */
+    default SlotInventory slotInventory() {
+        return SlotInventory.NONE;
+    }
 
-    /** Whether only a lease keeps this node from serving slots after the other nodes have replaced it. */
-    boolean needsLease();
-
-    /** Whether this node does not serve the slot yet, but may soon, so that requests should wait. */
-    boolean isDue(Slot slot);
-
-    /** The first slot from {@code from} on that {@linkplain #isDue is due}; -1 if there is none. */
-    int nextDue(int from);
+    /** See {@link ClusterListener#memory}. */
+    default MemoryReport memory() {
+        return MemoryReport.UNKNOWN;
+    }
 
     /**
      * The members that this node hears.
@@ -80,9 +80,6 @@ public interface SlotAuthority {
     default void removeVoter(String voter) {
         throw new IllegalArgumentException(voter + " is no voter");
     }
-
-    /** A message from another node's authority has arrived. The buffer must not be kept. Called by any thread. */
-    void received(NodeId from, byte[] buffer, int offset, int length);
 
     /**
      * Gives up the slots that some other nodes can serve without this one, until the next call. Must not block.

@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.safety;
 import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.DirectMessages;
 import dev.rondo.server.proto.SafetyProtos.Reply;
 import dev.rondo.server.proto.SafetyProtos.Request;
 import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
@@ -53,6 +54,6 @@ final class PeerRequests {
     }
 
     private void send(NodeId to, SafetyMessage.Builder message) {
-        cluster.directMessages().toSafetyCheck(to, message.build());
+        cluster.directMessages().send(to, DirectMessages.Topic.SAFETY_CHECK, message.build());
     }
 }

@@ -2,15 +2,14 @@ package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.placement.WhatIf;
 import dev.rondo.membership.placement.report.SlotReport;
-import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;
+import dev.rondo.server.cluster.DirectMessages;
 import dev.rondo.server.cluster.routing.ReplicaSet;
-import dev.rondo.server.cluster.safety.Survey.Redundancy;
 import dev.rondo.server.proto.SafetyProtos.Reply;
 import dev.rondo.server.proto.SafetyProtos.Request;
+import dev.rondo.server.proto.SafetyProtos.SafetyMessage;
 import dev.rondo.server.proto.SafetyProtos.Status.Intent;
 import java.io.IOException;
 import java.util.Comparator;
@@ -18,14 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.IntSupplier;
-import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,35 +43,24 @@ public final class SafetyCheck {
 
     private final NodeRuntime runtime;
     private final ClusterService cluster;
-    private final IntSupplier replicas;
-    private final @Nullable ToIntFunction<Set<NodeId>> raftForecast;
+    private final Surveyor surveyor;
     private final LocalNode local;
     private final PeerRequests peers;
     private final ScheduledExecutorService thread;
-    private final Forecasts forecasts = new Forecasts(); // confined to the thread
+
     private final StopPermission permission;
     private final AtomicReference<@Nullable CompletableFuture<Result>> nextSurvey = new AtomicReference<>();
 
-    /**
-     * Begins to answer other nodes.
-     *
-     * @param replicas the directive of this name
-     * @param raftForecast the number of slots that would find no room after the loss of some nodes; null without Raft
-     */
-    public SafetyCheck(
-            ClusterService cluster,
-            IntSupplier replicas,
-            @Nullable ToIntFunction<Set<NodeId>> raftForecast,
-            LocalNode local) {
+    /** Begins to answer other nodes. */
+    public SafetyCheck(ClusterService cluster, Surveyor surveyor, LocalNode local) {
         this.runtime = cluster.runtime();
         this.cluster = cluster;
-        this.replicas = replicas;
-        this.raftForecast = raftForecast;
+        this.surveyor = surveyor;
         this.local = local;
         this.thread = runtime.newScheduler("safety-check"); // its thread ends by itself
         this.permission = new StopPermission(runtime, cluster::self, local, this::survey, thread);
         this.peers = new PeerRequests(cluster, this::answer);
-        cluster.directMessages().whenToldBySafetyCheck(peers::received);
+        cluster.directMessages().receive(DirectMessages.Topic.SAFETY_CHECK, SafetyMessage.parser(), peers::received);
     }
 
     public Member self() {
@@ -141,20 +126,7 @@ public final class SafetyCheck {
                 .sorted(Comparator.comparing(Member::host).thenComparing(Member::mainPort))
                 .toList();
         reports.keySet().retainAll(members.stream().map(Member::id).toList());
-        SlotTable table = cluster.table();
-        if (raftForecast != null) {
-            Redundancy quorum = cluster.bus().table().settings().isUnsharded() ? Redundancy.GROUP : Redundancy.QUORUM;
-            return new Survey(members, reports, cluster.authority().disks(), table, quorum, lost -> {
-                int slots = raftForecast.applyAsInt(lost); // a voter leaves only for a successor
-                return new WhatIf(slots, 0, slots, 0);
-            });
-        }
-        List<SlotReport> slotReports = reports.values().stream()
-                .map(NodeReport::slotReport)
-                .filter(Objects::nonNull)
-                .toList();
-        Redundancy redundancy = replicas.getAsInt() == 0 ? Redundancy.NONE : Redundancy.REPLICA;
-        return new Survey(members, reports, Map.of(), table, redundancy, forecasts.of(table, slotReports));
+        return surveyor.survey(members, reports, cluster.table());
     }
 
     private static Request request(Request.Kind kind, boolean isForced) {
@@ -178,10 +150,7 @@ public final class SafetyCheck {
     }
 
     private CompletableFuture<NodeReport> report() {
-        if (raftForecast != null || cluster.table().epoch() == 0) {
-            return CompletableFuture.completedFuture(report(null));
-        }
-        return cluster.bus().report().thenApply(this::report);
+        return surveyor.slotReport().thenApply(this::report);
     }
 
     private NodeReport report(@Nullable SlotReport slotReport) {

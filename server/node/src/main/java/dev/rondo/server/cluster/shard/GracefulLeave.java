@@ -1,11 +1,10 @@
 package dev.rondo.server.cluster.shard;
-import dev.rondo.server.cluster.ClusterService;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.MemberState;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.cluster.ClusterService;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -42,14 +41,14 @@ public final class GracefulLeave {
 
     private final NodeRuntime runtime;
     private final ClusterService cluster;
-    private final Keyspace keyspace;
+    private final ShardService shards;
     private final CountDownLatch hurried = new CountDownLatch(1);
     private volatile MemberState announced = MemberState.UP;
 
-    public GracefulLeave(ClusterService cluster, Keyspace keyspace) {
+    public GracefulLeave(ShardService shards) {
+        this.shards = shards;
+        this.cluster = shards.cluster();
         this.runtime = cluster.runtime();
-        this.cluster = cluster;
-        this.keyspace = keyspace;
     }
 
     /** Whether the node is leaving. */
@@ -105,7 +104,9 @@ public final class GracefulLeave {
      */
     public boolean handOverAll() {
         handOver(Long.MAX_VALUE);
-        return cluster.table().primarySlots(cluster.self().id()).isEmpty() && served() == 0 && !cluster.isMerging();
+        return cluster.table().primarySlots(cluster.self().id()).isEmpty()
+                && served() == 0
+                && !shards.roles().isMerging();
     }
 
     /** Takes the announcement back, so that the node gets its slots again. */
@@ -156,7 +157,7 @@ public final class GracefulLeave {
             if (nowNs - startNs > timeoutNs) {
                 return "leave-timeout is over";
             }
-            if (!isHeard() || cluster.table().hasMoves() || cluster.isMerging()) {
+            if (!isHeard() || cluster.table().hasMoves() || shards.roles().isMerging()) {
                 movedNs = nowNs;
             } else if (nowNs - movedNs > STANDSTILL_NS) {
                 return "no other node has room for the rest";
@@ -182,7 +183,7 @@ public final class GracefulLeave {
     private String remainder() {
         int served = served();
         return served + " slots are still served here, " + Math.max(0, held() - served) + " others have replicas here"
-                + (cluster.isMerging() ? ", and writes from a network split are not merged yet" : "");
+                + (shards.roles().isMerging() ? ", and writes from a network split are not merged yet" : "");
     }
 
     /**
@@ -195,9 +196,9 @@ public final class GracefulLeave {
         if (served() > 0 || !hasSuccessors()) {
             return;
         }
-        cluster.announceMoves();
-        if (cluster.isLeaving()) {
-            cluster.broker().dropShardSubscribers();
+        shards.announceMoves();
+        if (shards.isLeaving()) {
+            shards.broker().dropShardSubscribers();
         }
         long shortestNs = hasClients ? QUIET_NS : 0;
         long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
@@ -205,7 +206,8 @@ public final class GracefulLeave {
         long nowNs = startNs;
         try {
             while (nowNs - startNs < longestNs
-                    && (nowNs - startNs < shortestNs || nowNs - cluster.redirectedAtNs() < QUIET_NS)
+                    && (nowNs - startNs < shortestNs
+                            || nowNs - shards.ownership().redirectedAtNs() < QUIET_NS)
                     && !runtime.await(hurried::await, POLL_NS)) {
                 nowNs = runtime.nanoTime();
             }
@@ -228,7 +230,7 @@ public final class GracefulLeave {
      * counts on.
      */
     private boolean isFree() {
-        return held() == 0 && served() == 0 && !cluster.isMerging(); // the first is far cheaper than the second
+        return held() == 0 && served() == 0 && !shards.roles().isMerging(); // the first is far cheaper than the second
     }
 
     /** The number of slots for which the table names this node as an owner. */
@@ -242,6 +244,6 @@ public final class GracefulLeave {
     }
 
     private int served() {
-        return keyspace.servedSlots().cardinality();
+        return shards.keyspace().servedSlots().cardinality();
     }
 }

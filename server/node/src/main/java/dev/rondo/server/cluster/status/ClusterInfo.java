@@ -2,8 +2,9 @@ package dev.rondo.server.cluster.status;
 
 import dev.rondo.membership.Member;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.shard.ReplicaLag;
 import dev.rondo.server.cluster.routing.SlotAuthority;
+import dev.rondo.server.cluster.shard.ReplicaLag;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.metrics.Info;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
 
 /** The sections of INFO about the slots and the replicas of a cluster node. Thread-safe. */
 public final class ClusterInfo {
+    private final ShardService shards;
     private final ClusterService cluster;
     private final Keyspace keyspace;
     private final BooleanSupplier isStopping;
@@ -24,15 +26,12 @@ public final class ClusterInfo {
     private final CommitStats commits;
 
     public ClusterInfo(
-            ClusterService cluster,
-            Keyspace keyspace,
-            BooleanSupplier isStopping,
-            Supplier<String> commitMode,
-            CommitStats commits) {
+            ShardService shards, BooleanSupplier isStopping, Supplier<String> commitMode, CommitStats commits) {
         this.commitMode = commitMode;
         this.commits = commits;
-        this.cluster = cluster;
-        this.keyspace = keyspace;
+        this.shards = shards;
+        this.cluster = shards.cluster();
+        this.keyspace = shards.keyspace();
         this.isStopping = isStopping;
     }
 
@@ -44,7 +43,7 @@ public final class ClusterInfo {
     }
 
     private void replicationOfReplica(InfoText text) {
-        Member primary = cluster.clientRouting().ownPrimary();
+        Member primary = shards.clientRouting().ownPrimary();
         text.field("role", "slave")
                 .field("master_host", primary.host())
                 .field("master_port", primary.mainPort())
@@ -58,11 +57,11 @@ public final class ClusterInfo {
     }
 
     private void replication(InfoText text) {
-        List<ReplicaLag> replicas = cluster.followers();
-        long offset = cluster.replication().offset();
-        SyncStats syncs = cluster.replication().syncStats();
+        List<ReplicaLag> replicas = shards.followers();
+        long offset = shards.replication().offset();
+        SyncStats syncs = shards.replication().syncStats();
         long unconfirmed = cluster.reachable().stream()
-                .mapToLong(each -> cluster.replication().backlog(each.id()))
+                .mapToLong(each -> shards.replication().backlog(each.id()))
                 .sum();
         text.field("role", "master").field("connected_slaves", replicas.size());
         for (int i = 0; i < replicas.size(); i++) {
@@ -93,7 +92,7 @@ public final class ClusterInfo {
                 .field("sync_equal_bytes", syncs.equalBytes.sum())
                 .field("sync_large_values", syncs.largeValues.sum())
                 .field("sync_failed_slots", syncs.failedSlots.sum())
-                .field("sync_refused", cluster.replication().refusedSyncs().count())
+                .field("sync_refused", shards.replication().refusedSyncs().count())
                 .field("commit_mode", commitMode.get())
                 .field("commit_held_batches", commits.held.sum())
                 .field("commit_refused_requests", commits.refused.sum())
@@ -103,20 +102,20 @@ public final class ClusterInfo {
     private void cluster(InfoText text) {
         SlotCounts slots = SlotCounts.of(keyspace);
         SlotAuthority.SyncProgress progress = cluster.authority().syncProgress();
-        Replication replication = cluster.replication();
+        Replication replication = shards.replication();
         text.field("cluster_enabled", true)
                 .field("cluster_version", cluster.version().number())
                 .field("cluster_stopping", isStopping.getAsBoolean())
                 .field("cluster_withdrawals", cluster.withdrawals())
                 .field("cluster_slots_primary", slots.primary())
                 .field("cluster_slots_replica", slots.replica())
-                .field("cluster_slots_former", cluster.formerSlots().count())
+                .field("cluster_slots_former", shards.formerSlots().count())
                 .field("cluster_slots_incomplete", progress.incompleteSlots())
                 .field("cluster_slots_moving", progress.movingSlots())
                 .field("cluster_slots_synced", replication.slotsSynced())
                 .field("cluster_bytes_synced", progress.copiedBytes())
                 .field("cluster_slots_handed_over", replication.slotsHandedOver())
-                .field("cluster_slots_taken_outdated", cluster.slotsTakenOutdated())
+                .field("cluster_slots_taken_outdated", shards.slotsTakenOutdated())
                 .field("cluster_effects_applied", replication.effectsApplied())
                 .field("cluster_sequence_gaps", replication.gaps())
                 .field("cluster_failed_effects", replication.failedEffects())
@@ -129,7 +128,7 @@ public final class ClusterInfo {
                         "cluster_data_messages_dropped",
                         cluster.transport().stats().droppedMessages())
                 .field("cluster_bus_refused_calls", cluster.refusedBusCalls())
-                .field("cluster_deletions_bytes", cluster.tombstoneBudget().bytes())
-                .field("cluster_deletions_dropped", cluster.tombstoneBudget().dropped());
+                .field("cluster_deletions_bytes", shards.tombstoneBudget().bytes())
+                .field("cluster_deletions_dropped", shards.tombstoneBudget().dropped());
     }
 }

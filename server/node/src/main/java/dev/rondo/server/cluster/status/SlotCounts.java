@@ -11,9 +11,9 @@ import dev.rondo.server.keyspace.Keyspace;
  * @param replica slots of which this node has a complete replica
  * @param incomplete slots of which this node does not have its complete replica yet
  */
-record SlotCounts(int primary, int replica, int incomplete) {
+public record SlotCounts(int primary, int replica, int incomplete) {
     /** Counts the slots. Takes no lock. */
-    static SlotCounts of(Keyspace keyspace) {
+    public static SlotCounts of(Keyspace keyspace) {
         KeyCounts keyCounts = keyspace.keyCounts();
         return new SlotCounts(
                 keyCounts.slots(Holding.SERVED),

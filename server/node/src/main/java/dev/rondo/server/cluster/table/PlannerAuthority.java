@@ -2,9 +2,12 @@ package dev.rondo.server.cluster.table;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.MemoryReport;
+import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.routing.ClientRouting;
+import dev.rondo.server.cluster.routing.DueSlots;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.keyspace.KeyCounts;
@@ -24,7 +27,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The {@link SlotAuthority} of the commit modes {@code async} and {@code replica}: the planner's tables decide. */
-public final class PlannerAuthority implements SlotAuthority {
+public final class PlannerAuthority implements SlotAuthority, DueSlots {
     private static final Logger log = LoggerFactory.getLogger(PlannerAuthority.class);
     private static final int NONE = -1;
     private static final long NO_EPOCH = -1;
@@ -35,6 +38,8 @@ public final class PlannerAuthority implements SlotAuthority {
     private final SlotTableApplier roles;
     private final AwayMembers awayMembers;
     private final ClientRouting clientRouting;
+    private final SlotInventoryCollector inventory;
+    private final MemoryReporter memory;
     private final Supplier<SlotTable> table;
     private final Consumer<SlotTable> publish;
 
@@ -54,6 +59,8 @@ public final class PlannerAuthority implements SlotAuthority {
             SlotTableApplier roles,
             AwayMembers awayMembers,
             ClientRouting clientRouting,
+            SlotInventoryCollector inventory,
+            MemoryReporter memory,
             Supplier<SlotTable> table,
             Consumer<SlotTable> publish) {
         this.runtime = runtime;
@@ -62,6 +69,8 @@ public final class PlannerAuthority implements SlotAuthority {
         this.roles = roles;
         this.awayMembers = awayMembers;
         this.clientRouting = clientRouting;
+        this.inventory = inventory;
+        this.memory = memory;
         this.table = table;
         this.publish = publish;
     }
@@ -79,19 +88,19 @@ public final class PlannerAuthority implements SlotAuthority {
     }
 
     @Override
-    public void retry() {
-        roles.requestMissing();
+    public SlotInventory slotInventory() {
+        return inventory.slotInventory();
+    }
+
+    @Override
+    public MemoryReport memory() {
+        return memory.report();
     }
 
     @Override
     public SyncProgress syncProgress() {
         int incomplete = replication.states().keyspace().keyCounts().slots(KeyCounts.Holding.INCOMPLETE_REPLICA);
         return new SyncProgress(incomplete, replication.slotsMoving(), replication.bytesSynced());
-    }
-
-    @Override
-    public boolean needsLease() {
-        return true;
     }
 
     @Override
@@ -180,11 +189,6 @@ public final class PlannerAuthority implements SlotAuthority {
     @Override
     public boolean commitsByQuorum() {
         return false;
-    }
-
-    @Override
-    public void received(NodeId from, byte[] buffer, int offset, int length) {
-        // The membership carries all messages of the planner.
     }
 
     /** The planner takes the slots away when this node announces its withdrawal. */

@@ -435,7 +435,7 @@ public final class SlotTableApplier {
     }
 
     /** Repeats requests for full syncs that are neither complete nor under way, and repeats failed merges. */
-    void requestMissing() {
+    public void requestMissing() {
         clearRemainsAboveWatermark();
         replication.refusedSyncs().review(slot -> states.of(slot).phase() == Phase.MISSING);
         BitSet unsettled = states.unsettled();

@@ -203,8 +203,7 @@ public final class ConfigCommands {
         parts.shared().settingsChanged(client, values.keySet());
         String password = values.get(Config.REQUIRE_PASS.name());
         // Redis ignores an unchanged value. But a cluster node does not know a password that was set on another one.
-        if (password != null
-                && (!password.equals(oldPassword) || parts.config().form().hasPeers())) {
+        if (password != null && (!password.equals(oldPassword) || parts.shared().hasOtherNodes())) {
             AclFileCommands.setPassword(parts, client, password);
         }
         if (!effectless.isEmpty()) {

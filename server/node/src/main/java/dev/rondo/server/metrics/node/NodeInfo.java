@@ -78,6 +78,7 @@ public final class NodeInfo {
      * Prepares the sections.
      *
      * @param node the node, available before the first INFO
+     * @param runId see {@link #newRunId}
      * @param port the port that clients connect to
      */
     public NodeInfo(
@@ -87,9 +88,10 @@ public final class NodeInfo {
             NetworkStats network,
             Broker broker,
             Watchdog watchdog,
+            String runId,
             IntSupplier port) {
         this.runtime = sockets.runtime();
-        this.runId = randomHex(runtime);
+        this.runId = runId;
         this.startedAtNs = runtime.nanoTime();
         this.node = node;
         this.multiplexer = sockets.multiplexer();
@@ -115,7 +117,8 @@ public final class NodeInfo {
     }
 
     /** 40 hexadecimal digits, new at each start. */
-    private static String randomHex(NodeRuntime runtime) {
+    /** The id of one start of a node: 40 hexadecimal digits. */
+    public static String newRunId(NodeRuntime runtime) {
         byte[] bytes = new byte[20];
         runtime.secureRandom().nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
@@ -447,11 +450,6 @@ public final class NodeInfo {
                 .field("acl_access_denied_channel", refusals.count(Denial.Reason.CHANNEL))
                 .field("acl_access_denied_tls_cert", refusals.count(Denial.Reason.TLS_CERT))
                 .field("acl_access_denied_db", refusals.count(Denial.Reason.DATABASE));
-    }
-
-    /** Identifies this process. */
-    public String runId() {
-        return runId;
     }
 
     private void cpu(InfoText text) {

@@ -3,14 +3,19 @@ package dev.rondo.server.replication.stream;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.proto.ReplicationProtos.Acknowledgement;
+import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -157,6 +162,49 @@ public final class Streams implements AutoCloseable {
         }
         if (longest != null && sumBytes > maxBytes && mostBytes > settings.unacknowledgedBytes()) {
             longest.overflow();
+        }
+    }
+
+    /** Visits the streams to those of some peers that are reachable. */
+    public void forEach(Set<NodeId> peers, Consumer<PeerStream> action) {
+        for (NodeId peer : peers) {
+            PeerStream stream = to(peer);
+            if (stream != null) {
+                action.accept(stream);
+            }
+        }
+    }
+
+    /** Takes the acknowledgement or the refusal of a peer, unless it is meant for an earlier stream. */
+    public void answered(
+            NodeId peer, ReplicationControl answer, BiConsumer<PeerStream, Acknowledgement> whenAcknowledged) {
+        PeerStream stream = present(peer);
+        if (stream == null) {
+            return;
+        }
+        if (answer.hasAcknowledgement() && answer.getAcknowledgement().getStreamId() == stream.id()) {
+            whenAcknowledged.accept(stream, answer.getAcknowledgement());
+        } else if (answer.hasRefusedStream() && answer.getRefusedStream() == stream.id()) {
+            stream.refuse();
+        }
+    }
+
+    /** See {@link StreamEndpoint#backlog}. */
+    public long backlog(NodeId peer) {
+        PeerStream stream = present(peer);
+        return stream == null ? 0 : stream.backlog();
+    }
+
+    /** See {@link StreamEndpoint#drain}. */
+    public void drain(long timeoutMs) {
+        NodeRuntime runtime = settings.runtime();
+        long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        for (PeerStream stream : byPeer.values()) {
+            long end = stream.end();
+            stream.hurry();
+            while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() - deadlineNs < 0) {
+                runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
+            }
         }
     }
 

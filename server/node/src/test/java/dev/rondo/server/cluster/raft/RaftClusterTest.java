@@ -32,10 +32,10 @@ import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.RaftProtos.ClockReading;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
-import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotState;
+import dev.rondo.server.replication.stream.PublishedMessages;
 import dev.rondo.server.types.BuiltIns;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -86,7 +86,7 @@ class RaftClusterTest {
                 () -> 0,
                 command -> new byte[0][],
                 NO_EFFECTS,
-                new Replication.MessageSink() {
+                new PublishedMessages.Sink() {
                     @Override
                     public void published(byte[] channel, byte[] message) {}
 

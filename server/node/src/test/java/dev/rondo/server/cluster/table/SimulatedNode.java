@@ -27,6 +27,7 @@ import dev.rondo.server.persistence.aof.AofJournal;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.state.ReplicationListener;
 import dev.rondo.server.replication.state.ReplicationSettings;
+import dev.rondo.server.replication.stream.PublishedMessages;
 import dev.rondo.server.replication.stream.StreamSettings;
 import dev.rondo.server.replication.verify.ReplicaComparison;
 import dev.rondo.server.resp.Ascii;
@@ -315,7 +316,7 @@ public final class SimulatedNode {
         }
     }
 
-    private static final class NoMessages implements Replication.MessageSink {
+    private static final class NoMessages implements PublishedMessages.Sink {
         @Override
         public void published(byte[] channel, byte[] message) {}
 

@@ -1,6 +1,5 @@
 package dev.rondo.server.cluster.raft.group;
 
-import dev.rondo.server.config.Form;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
@@ -12,11 +11,6 @@ public final class SlotGroups {
     public static final int SLOTS_PER_GROUP = KeySlot.SLOTS / GROUPS;
 
     private SlotGroups() {}
-
-    /** The number of groups. A replicated server has only group 0, with all slots of all databases. */
-    public static int count(Form form) {
-        return form == Form.REPLICATED ? 1 : GROUPS;
-    }
 
     public static int of(int slot) {
         return slot / SLOTS_PER_GROUP;

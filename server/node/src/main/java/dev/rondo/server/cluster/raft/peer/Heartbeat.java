@@ -3,6 +3,7 @@ package dev.rondo.server.cluster.raft.peer;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.proto.RaftProtos.ClockReading;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import dev.rondo.server.proto.RaftProtos.NodeStatus.GroupLeader;
 import dev.rondo.server.proto.RaftProtos.NodeStatus.RaftMember;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param departures how often it has left each group. It is another member after each time
  * @param led the groups that it serves, and those of other leaders that it has heard of
  * @param seen when it last heard each node
- * @param isStarting whether it does not serve clients yet
+ * @param details what it says of itself, apart from its groups
  */
 public record Heartbeat(
         String cluster,
@@ -33,7 +34,7 @@ public record Heartbeat(
         List<Integer> departures,
         List<Led> led,
         List<Seen> seen,
-        boolean isStarting) {
+        NodeDetails details) {
     private static final int MAX_VOTERS = 100;
 
     /**
@@ -73,12 +74,20 @@ public record Heartbeat(
 
     /** The heartbeat of a node that has left no group and heard nobody. */
     public Heartbeat(String cluster, @Nullable MemberId member, List<MemberId> founders, long loaded, List<Led> led) {
-        this(cluster, member, founders, loaded, Collections.nCopies(SlotGroups.GROUPS, 0), led, List.of(), false);
+        this(
+                cluster,
+                member,
+                founders,
+                loaded,
+                Collections.nCopies(SlotGroups.GROUPS, 0),
+                led,
+                List.of(),
+                NodeDetails.getDefaultInstance());
     }
 
-    /** The same heartbeat, of a node that does not serve clients yet. */
-    public Heartbeat whileStarting() {
-        return new Heartbeat(cluster, member, founders, loaded, departures, led, seen, true);
+    /** The same heartbeat with other details. */
+    public Heartbeat with(NodeDetails other) {
+        return new Heartbeat(cluster, member, founders, loaded, departures, led, seen, other);
     }
 
     /** Its identity in a group; null if it does not belong to a cluster yet. */
@@ -91,7 +100,7 @@ public record Heartbeat(
     }
 
     boolean isReady(int group) {
-        return hasLoaded(group) && !isStarting;
+        return hasLoaded(group) && !details.getStarting();
     }
 
     /** The message has the reading of the clock too, which saves a packet. */
@@ -100,7 +109,7 @@ public record Heartbeat(
                 .setClock(clock)
                 .setCluster(cluster)
                 .setLoaded(loaded)
-                .setStarting(isStarting)
+                .setDetails(details)
                 .addAllDepartures(departures);
         if (member != null) {
             message.setMember(encode(member));
@@ -153,7 +162,7 @@ public record Heartbeat(
                 message.getSeenList().stream()
                         .map(each -> new Seen(each.getNode(), each.getAgeMs()))
                         .toList(),
-                message.getStarting());
+                message.getDetails());
     }
 
     private static RaftMember encode(MemberId member) {

@@ -17,12 +17,9 @@ public interface PeerSender {
         CHECKPOINT_PART,
         /** A message about a transaction over several slots. */
         TRANSACTION,
-        /** Says that the sender leaves the cluster for good. */
-        RETIRING,
-        /** A replica of a replicated server asks its primary for the values of some keys. */
-        REPAIR,
-        /** How much room the sender has on its disk. */
-        DISK;
+
+        /** A follower asks its leader for the values of some keys. */
+        REPAIR;
 
         private static final Kind[] ALL = values();
 

@@ -5,6 +5,7 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -19,10 +20,16 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node has heard of the other nodes and of the leaders of the groups. Even an idle node asks about each group
- * ten times a second, so the queries for groups use loops instead of streams. Thread-safe.
+ * The one table of what this node has heard of the other nodes and of the leaders of the groups. Even an idle node asks
+ * about each group ten times a second, so the queries for groups use loops instead of streams. Thread-safe.
  */
 public final class PeerTable {
+    /** Older heartbeats do not count. */
+    public static final long FRESH_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** Clients are not sent to a leader that was silent for longer. */
+    public static final long SILENT_NS = TimeUnit.SECONDS.toNanos(2);
+
     private static final int HEX_DIGITS = 16;
     /** A node that leaves says so several times within this time. */
     private static final long RETIRING_NS = TimeUnit.SECONDS.toNanos(5);
@@ -32,6 +39,9 @@ public final class PeerTable {
 
     /** The newest message of a node, and when the node has recovered from its last silence. */
     private record Heard(Heartbeat heartbeat, long atNs, long recoveredNs) {}
+
+    /** What a node has last said of itself, and how long ago. */
+    public record Report(NodeDetails details, long ageNs) {}
 
     /** The last known leader of a group, and when it has said that it leads. */
     private record Leader(long term, long node, List<Long> others, Heartbeat.Condition condition, long atNs) {}
@@ -101,6 +111,10 @@ public final class PeerTable {
         if (heartbeat.member() != null) {
             noteSeen(number(from), nowNs);
         }
+        if (heartbeat.details().getRetiring()) {
+            retires(number(from));
+        }
+        heartbeat.details().getPlacement().getRemovedList().forEach(this::retires);
         for (Heartbeat.Seen each : heartbeat.seen()) {
             noteSeen(each.node(), nowNs - TimeUnit.MILLISECONDS.toNanos(each.ageMs()));
         }
@@ -233,6 +247,33 @@ public final class PeerTable {
             }
         }
         return groups;
+    }
+
+    /** The last report of a node, however old; null if it was never heard. */
+    public synchronized @Nullable Report reportOf(long node) {
+        Heard last = heard.get(nodes.get(node));
+        return last == null ? null : new Report(last.heartbeat.details(), nanoTime.getAsLong() - last.atNs);
+    }
+
+    /** The details of the nodes that were heard within the last {@code maxAgeNs} nanoseconds, with this one. */
+    public synchronized Map<NodeId, NodeDetails> details(long maxAgeNs) {
+        long nowNs = nanoTime.getAsLong();
+        Map<NodeId, NodeDetails> details = new HashMap<>();
+        heard.forEach((node, last) -> {
+            if (nowNs - last.atNs <= maxAgeNs) {
+                details.put(node, last.heartbeat.details());
+            }
+        });
+        return details;
+    }
+
+    /** The details of the nodes that were heard after the last message of a node. */
+    public synchronized List<NodeDetails> detailsAfter(long node) {
+        Heard last = heard.get(nodes.get(node));
+        return heard.values().stream()
+                .filter(each -> last != null && each.atNs - last.atNs > 0)
+                .map(each -> each.heartbeat.details())
+                .toList();
     }
 
     /** The newest message of a node; null if none came within the last {@code maxAgeNs} nanoseconds. */

@@ -7,33 +7,29 @@ import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.raft.ReplicatedForm;
 import dev.rondo.server.commit.WriteProgress;
-import dev.rondo.server.group.Group;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster of this node, as its backups see it. */
-record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implements BackupCluster {
-    @Override
-    public String id() {
-        return Long.toHexString(raft == null ? cluster.table().clusterId() : raft.clusterMark());
-    }
+/**
+ * A sharded cluster, as the backups of this node see it.
+ *
+ * @param commonCut null if no transaction spans several nodes
+ */
+record ShardBackups(ClusterService cluster, LongSupplier clusterId, @Nullable CommonCut commonCut)
+        implements BackupCluster {
 
     @Override
-    public @Nullable CommonCut commonCut() {
-        return raft == null ? null : raft.commonCut();
+    public String id() {
+        return Long.toHexString(clusterId.getAsLong());
     }
 
     @Override
     public List<String> peers(boolean withTls) {
-        if (group() != null) {
-            return List.of(); // every node passes the reader on to the primary
-        }
         return cluster.reachable().stream()
                 .filter(member -> !member.id().equals(cluster.self().id()))
                 .map(member -> member.address(withTls))
@@ -47,7 +43,7 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
                         each.address(false).equals(peer) || each.address(true).equals(peer))
                 .findAny()
                 .orElseThrow(() -> new UnavailableException(peer + " can't be reached"));
-        ChannelOpener transport = new GatewayTopology(cluster).transportTo(member);
+        ChannelOpener transport = cluster.linkTo(member);
         return new RespLink(
                 peer,
                 () -> RespClient.connect(cluster.transport().sockets(), transport, RespLink.TIMEOUT_MS),
@@ -56,24 +52,16 @@ record BackupTopology(ClusterService cluster, @Nullable RaftCluster raft) implem
 
     @Override
     public boolean isCoordinator() {
-        Group group = group();
-        return group != null
-                ? group.isPrimary()
-                : cluster.self().id().equals(cluster.bus().coordinator());
+        return cluster.self().id().equals(cluster.bus().coordinator());
     }
 
     @Override
     public boolean isReplica() {
-        Group group = group();
-        return group != null && !group.isPrimary();
+        return false;
     }
 
     @Override
     public WriteProgress.@Nullable Source writes() {
-        return raft != null && raft.form() instanceof ReplicatedForm form ? form.writes() : null;
-    }
-
-    private @Nullable Group group() {
-        return raft == null ? null : raft.group();
+        return null;
     }
 }

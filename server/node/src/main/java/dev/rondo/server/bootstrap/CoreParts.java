@@ -1,0 +1,187 @@
+package dev.rondo.server.bootstrap;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.bootstrap.process.HeapMeter;
+import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandStats;
+import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.commit.SlotHistory;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.dispatch.PauseGate;
+import dev.rondo.server.dispatch.Scripts;
+import dev.rondo.server.dispatch.replay.Replayer;
+import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.metrics.Watchdog;
+import dev.rondo.server.metrics.node.NodeInfo;
+import dev.rondo.server.persistence.Storage;
+import dev.rondo.server.persistence.snapshot.SnapshotSource;
+import dev.rondo.server.psync.ReplicaFeed;
+import dev.rondo.server.psync.ReplicaOf;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.LibraryAnnouncement;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts that a node has in every form, and that its {@link NodeForm} builds on: keys, files, scripts, subscribers.
+ * Some need parts that are made later. They ask for those only when they run.
+ */
+final class CoreParts {
+
+    /** When this node is the primary that Redis replicas follow, and that follows a source of REPLICAOF. */
+    interface Primacy {
+        /** The term in which this node is the primary; 0 if it is not. */
+        long term();
+
+        String replicationId();
+
+        /** See {@link ReplicaOf.Host#replicatesSource}. */
+        boolean replicatesSource();
+    }
+
+    final NodeSetup setup;
+    final NodeRuntime runtime;
+    final Config config;
+    final Clock clock;
+    final Databases databases;
+    final String runId;
+    final CommandStats stats = new CommandStats(Commands.MAX_COMMANDS);
+    final PauseGate pauseGate = new PauseGate();
+    final Broker broker = new Broker(new ToOtherServers());
+    final Housekeeping housekeeping;
+    final Watchdog watchdog;
+    final HeapMeter heap;
+    final Replayer replayer;
+    final ReplicaFeed feed;
+    final Scripts scripts;
+    final SnapshotSource snapshotSource;
+    final Storage storage;
+    private final AtomicReference<Node> node = new AtomicReference<>();
+    private final CompletableFuture<StopSequence> stop = new CompletableFuture<>();
+    private volatile Relay otherNodes = Relay.NONE;
+    private volatile Primacy primacy = new OnlyPrimary();
+
+    /** @param history the positions of the slots, for the node's files; null without shards */
+    CoreParts(NodeSetup setup, Clock clock, Databases databases, @Nullable SlotHistory history) throws StartException {
+        this.setup = setup;
+        this.runtime = setup.runtime();
+        this.config = setup.config();
+        this.clock = clock;
+        this.databases = databases;
+        this.runId = NodeInfo.newRunId(runtime);
+        this.housekeeping = setup.rollback().add(new Housekeeping(runtime), Housekeeping::close);
+        this.watchdog = new Watchdog(runtime, () -> config.get(Config.NODE_TIMEOUT_MS));
+        databases.tracking().notifier(task -> housekeeping.after(0, task));
+        this.heap = new HeapMeter(runtime, databases.memory());
+        this.replayer = new Replayer(databases, this::commands, stats);
+        this.feed =
+                new ReplicaFeed(config, databases, this::commands, () -> primacy.term(), () -> primacy.replicationId());
+        this.scripts = new Scripts(
+                runtime, this::node, databases.isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
+        this.snapshotSource = new NodeSnapshotSource(scripts, history, stats, clock, pauseGate);
+        this.storage = new Storage(config, folder(), databases, snapshotSource, this::holdBack);
+    }
+
+    Path folder() {
+        return setup.directory().path();
+    }
+
+    /** By default, one core is left to replication, the disk and the garbage collector. */
+    int eventLoops() {
+        int loops = config.get(Config.IO_THREADS);
+        return loops > 0 ? loops : Math.max(1, runtime.processors() - 1);
+    }
+
+    /** Appends a change of a function library to the log, in a cluster with its version. */
+    void logLibrary(LibraryAnnouncement news, long version) {
+        storage.aof().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code());
+        feed.append(news);
+    }
+
+    /** Holds writes back while the disk is too slow for them. */
+    private void holdBack(boolean isBehind) {
+        if (isBehind) {
+            pauseGate.pause(PauseGate.Cause.DISK, PauseGate.Mode.WRITE, Long.MAX_VALUE);
+        } else {
+            pauseGate.unpause(PauseGate.Cause.DISK);
+        }
+    }
+
+    // ---- parts that are made later ----
+
+    void connect(Node made) {
+        node.set(made);
+    }
+
+    Node node() {
+        return requireNonNull(node.get());
+    }
+
+    CommandTable commands() {
+        return node().commands();
+    }
+
+    void connect(StopSequence made) {
+        stop.complete(made);
+    }
+
+    /** Stops a node that can't go on. If the node is still being assembled, the stop waits for all parts. */
+    void stopRefused(String sentence) {
+        stop.thenAccept(sequence -> sequence.stopRefused(sentence));
+    }
+
+    /** Sets who carries published messages to the other nodes. */
+    void publishThrough(Relay relay) {
+        otherNodes = relay;
+    }
+
+    Primacy primacy() {
+        return primacy;
+    }
+
+    void primacy(Primacy other) {
+        primacy = other;
+    }
+
+    /** A node that is always a primary has only one term. */
+    private final class OnlyPrimary implements Primacy {
+        @Override
+        public long term() {
+            return 1;
+        }
+
+        @Override
+        public String replicationId() {
+            return runId;
+        }
+
+        @Override
+        public boolean replicatesSource() {
+            return false;
+        }
+    }
+
+    /** Passes messages that clients publish on this node to Redis replicas, and to the other nodes. */
+    private final class ToOtherServers implements Relay {
+        @Override
+        public void publish(byte[] channel, byte[] message) {
+            feed.append("PUBLISH", channel, message);
+            otherNodes.publish(channel, message);
+        }
+
+        @Override
+        public void publishShard(int slot, byte[] channel, byte[] message) {
+            feed.append("SPUBLISH", channel, message);
+            otherNodes.publishShard(slot, channel, message);
+        }
+    }
+}

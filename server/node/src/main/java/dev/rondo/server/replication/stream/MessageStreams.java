@@ -1,0 +1,83 @@
+package dev.rondo.server.replication.stream;
+
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.NodeId;
+import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.pubsub.Relay;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Streams that carry only published messages, between nodes that all have all slots. Thread-safe. */
+public final class MessageStreams implements StreamEndpoint, Relay {
+    private final Streams outgoing;
+    private final PublishedMessages messages;
+    private final IncomingStreams incoming;
+
+    /** The arguments are those of {@link Streams}. */
+    public MessageStreams(
+            StreamSettings settings,
+            ReplicationTransport bus,
+            long firstId,
+            LongSupplier limitBytes,
+            PublishedMessages.Sink sink) {
+        this.outgoing = new Streams(settings, bus, firstId, limitBytes, opened -> {}, broken -> {});
+        this.messages = new PublishedMessages(outgoing, sink);
+        this.incoming = new IncomingStreams(outgoing, bus, new Delivery());
+    }
+
+    @Override
+    public void publish(byte[] channel, byte[] message) {
+        messages.publish(channel, message);
+    }
+
+    @Override
+    public void publishShard(int slot, byte[] channel, byte[] message) {
+        messages.publishToShard(outgoing.reachable(), slot, channel, message);
+    }
+
+    @Override
+    public void receiveStream(Identity from, byte[] message, int length) {
+        incoming.received(from, message, length);
+    }
+
+    @Override
+    public void receiveControl(Identity from, ReplicationControl message) {
+        if (outgoing.isIncarnation(from.id(), from.incarnation())) {
+            outgoing.answered(from.id(), message, (stream, answer) -> stream.acknowledge(answer.getOffset()));
+        }
+    }
+
+    @Override
+    public void reachable(Map<NodeId, Long> peers) {
+        incoming.reachable(peers, gone -> {});
+        outgoing.reachable(peers);
+    }
+
+    @Override
+    public long backlog(NodeId peer) {
+        return outgoing.backlog(peer);
+    }
+
+    @Override
+    public void drain(long timeoutMs) {
+        outgoing.drain(timeoutMs);
+    }
+
+    @Override
+    public void close() {
+        outgoing.close();
+    }
+
+    private final class Delivery implements IncomingStreams.Handler {
+        @Override
+        public void apply(NodeId from, StreamReader reader, Consumer<StreamReader.Receiver> read) {
+            read.accept(record -> messages.deliver(record.kind(), record));
+        }
+
+        @Override
+        public void interrupted(NodeId from) {
+            // As in Redis, a message is delivered at most once.
+        }
+    }
+}

@@ -560,6 +560,34 @@ public final class Slot extends ReservableLock {
         entry.version(version);
     }
 
+    /**
+     * Gives a key a state that no command of this node has made, such as the one that another node has sent.
+     *
+     * @param value null removes the key
+     * @param expireAtMs Unix time, or {@link Entry#NO_EXPIRY}
+     */
+    public void setState(byte[] key, @Nullable Object value, long expireAtMs, long version) {
+        if (value == null) {
+            remove(key, version);
+        } else {
+            int hash = HashTable.hash(key);
+            Entry entry = find(key, hash);
+            if (entry != null) {
+                setValue(entry, value);
+            } else {
+                entry = add(key, hash, value);
+            }
+            setExpiry(entry, expireAtMs);
+            setVersion(entry, version);
+        }
+        listeners().touched(key);
+    }
+
+    /** The same with the version of the slot's last write. */
+    public void setState(byte[] key, @Nullable Object value, long expireAtMs) {
+        setState(key, value, expireAtMs, position().lastVersion());
+    }
+
     /** Sets the expiry of the key: a Unix time in milliseconds, or {@link Entry#NO_EXPIRY}. */
     public void setExpiry(Entry entry, long atMs) {
         keepInViews(entry);

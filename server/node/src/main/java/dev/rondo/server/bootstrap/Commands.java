@@ -33,6 +33,7 @@ import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.gateway.LinkCommands;
+import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.generic.PieceCommands;
 import java.util.ArrayList;
@@ -75,19 +76,19 @@ public final class Commands {
     }
 
     /** The commands about connections and the node itself. */
-    public static List<CommandSpec> ofNode(NodeParts parts, List<CommandFamily> families) {
+    public static List<CommandSpec> ofNode(NodeParts parts, Storage storage, List<CommandFamily> families) {
         List<CommandSpec> all = new ArrayList<>();
         all.addAll(new ConnectionCommands(parts).commands());
         all.addAll(new ClientCommands(parts).commands());
-        all.addAll(new ServerCommands(parts).commands());
-        all.addAll(new ConfigCommands(parts).commands());
+        all.addAll(new ServerCommands(parts, storage).commands());
+        all.addAll(new ConfigCommands(parts, storage).commands());
         all.addAll(new IntrospectionCommands(parts, families).commands());
         all.addAll(new PubSubCommands(parts).commands());
         all.addAll(new AclCommands(parts).commands());
         all.addAll(new DebugCommands(parts).commands());
         all.addAll(new MemoryCommands(parts).commands());
         all.addAll(ModuleCommands.commands(() -> parts.node().get().commands()));
-        all.addAll(new SnapshotCommands(parts).commands());
+        all.addAll(new SnapshotCommands(parts, storage).commands());
         all.addAll(new MigrateCommand(parts).commands());
 
         all.addAll(new ObserverCommands(parts).commands());

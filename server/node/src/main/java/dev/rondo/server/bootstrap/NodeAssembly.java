@@ -90,7 +90,15 @@ final class NodeAssembly {
         setup.rollback().add(listener, Listener::close);
         tls.apply(config, listener, core.housekeeping);
         NodeInfo nodeInfo = new NodeInfo(
-                sockets, core::node, config, parts.network(), core.broker, core.watchdog, core.runId, listener::port);
+                sockets,
+                core::node,
+                core.storage,
+                config,
+                parts.network(),
+                core.broker,
+                core.watchdog,
+                core.runId,
+                listener::port);
         nodeInfo.addTo(parts.info(), text -> primaryRole.writeInfo(text, 0, List.of(), false));
         clientPorts.open(listener);
         if (config.get(Config.REPLICA_PORT) > 0) {
@@ -112,7 +120,7 @@ final class NodeAssembly {
                 node.events(),
                 node.observers());
         PeriodicTasks tasks = new PeriodicTasks(
-                node, config, core.housekeeping, core.heap, nodeInfo, liveConfig, parts.activeExpiry());
+                node, core.storage, config, core.housekeeping, core.heap, nodeInfo, liveConfig, parts.activeExpiry());
         this.startSequence = new StartSequence(form, liveConfig, ports, tasks, backups, health);
         this.stopSequence = new StopSequence(form, ports, parts.slowReplies(), backups, replicaOf);
         config.whenChanged(() -> MemoryStats.measure(node)); // compares a new limit with the present use
@@ -150,7 +158,7 @@ final class NodeAssembly {
         List<CommandFamily> families =
                 BuiltIns.families(core.setup.hooks().types(), () -> config.get(Config.MAX_BULK_BYTES));
         List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
-        commands.addAll(Commands.ofNode(parts, families));
+        commands.addAll(Commands.ofNode(parts, core.storage, families));
         commands.addAll(new ReplicaOfCommands(snapshots, replicaOf, core.feed).commands());
         List<CommandSpec> ofRondo = new ArrayList<>(List.of(snapshots.subcommand()));
         ofRondo.addAll(PieceCommands.subcommands());
@@ -222,7 +230,7 @@ final class NodeAssembly {
             return null;
         }
         List<Consumer<Metrics>> sources = new ArrayList<>();
-        sources.add(new NodeMetrics(core.node(), config, core.watchdog)::addTo);
+        sources.add(new NodeMetrics(core.node(), core.storage, config, core.watchdog)::addTo);
         sources.add(backups::addTo);
         sources.add(form::addTo);
         sources.add(metrics -> clientPorts.addTo(metrics, listener));

@@ -46,6 +46,7 @@ final class PeriodicTasks {
 
     PeriodicTasks(
             Node node,
+            Storage storage,
             Config config,
             Housekeeping housekeeping,
             HeapMeter heap,
@@ -64,7 +65,7 @@ final class PeriodicTasks {
         this.clock = node.clock();
         this.pauseGate = node.pauseGate();
         this.scripts = node.scripts();
-        this.storage = node.storage();
+        this.storage = storage;
     }
 
     /** Must be called once, when the node serves. The tasks end when the housekeeping is closed. */

@@ -22,7 +22,6 @@ import dev.rondo.server.keyspace.SlotReservation;
 import dev.rondo.server.memory.MemoryPolicy;
 import dev.rondo.server.memory.SnapshotBudget;
 import dev.rondo.server.net.Connection;
-import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -56,7 +55,7 @@ final class Admission {
     private final Ownership ownership;
     private final ServingLease lease;
     private final CommitMode commitMode;
-    private final Storage storage;
+    private final StorageState storage;
     private final Execution execution;
     private final Evictor evictor;
     private final AllowanceGate allowance;

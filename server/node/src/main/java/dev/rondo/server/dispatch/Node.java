@@ -13,7 +13,6 @@ import dev.rondo.server.dispatch.observer.Observers;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.net.NetworkStats;
-import dev.rondo.server.persistence.Storage;
 
 /**
  * The parts of a node that its dispatchers share. Immutable; the parts are thread-safe.
@@ -51,7 +50,7 @@ public record Node(
         Clock clock,
         Scripts scripts,
         NetworkStats network,
-        Storage storage) {
+        StorageState storage) {
     /** Whether {@code cross-slot-transactions yes} is in effect. */
     public boolean allowsSeveralSlots() {
         return commitMode.transactions() != null;

@@ -19,7 +19,6 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.QuarantineCount;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.rdb.DumpPayload;
-import dev.rondo.server.replication.protocol.KeyState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -120,7 +119,7 @@ public final class Quarantine {
             if (value == null || isSkipped) {
                 value = value == null ? new QuarantinedValue(reason, lastStateOf(entry)) : value;
                 value = isSkipped ? value.skipping(effect, QuarantinedValue.MAX_SKIPPED_BYTES / written.size()) : value;
-                KeyState.put(use.slot(), use.database.keyOf(use.name), value, Entry.NO_EXPIRY);
+                use.slot().setState(use.database.keyOf(use.name), value, Entry.NO_EXPIRY);
                 observer.isolated(use.database.number(), use.name, value);
             }
         }

@@ -9,6 +9,7 @@ import dev.rondo.server.commit.Journal;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.dispatch.StorageState;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.keyspace.Databases;
@@ -47,7 +48,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What a node keeps on disk: loads it at the start, and saves it. Thread-safe. */
-public final class Storage {
+public final class Storage implements StorageState {
     /** Applies what is not a key of a snapshot. Used by one thread. */
     public interface Replay {
         /** Loads the function libraries of a snapshot. */
@@ -185,12 +186,17 @@ public final class Storage {
         return new AofJournal(aof, databases.get(0), keysOf, history);
     }
 
-    /** Whether all requests may run, as far as the disk is concerned. Costs little. */
+    @Override
+    public boolean hasAofFailed() {
+        return aof.hasFailed();
+    }
+
+    @Override
     public boolean isHealthy() {
         return !isLoading() && !snapshots.hasFailed() && aof.failure() == null;
     }
 
-    /** The error for writes if they can't be kept on disk; null if they can. */
+    @Override
     public @Nullable String refusal() {
         AofFailure failure = aof.failure();
         return failure == null ? snapshots.refusal() : "MISCONF Errors writing to the AOF file: " + failure.reason();
@@ -381,7 +387,7 @@ public final class Storage {
         isLoading = false;
     }
 
-    /** Whether the keys are still being loaded. */
+    @Override
     public boolean isLoading() {
         return isLoading || databases.groupRole() == GroupRole.LOADING;
     }

@@ -134,7 +134,7 @@ final class SourceApplier {
     private boolean isHeldBack() {
         return !node.pauseGate().isOpen()
                 || databases.memory().snapshotBudget().holdsWrites()
-                || node.storage().aof().hasFailed()
+                || node.storage().hasAofFailed()
                 || node.commitMode().writeRefusal(databases.get(0).slot(0)) != null;
     }
 

@@ -11,7 +11,6 @@ import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
-import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -65,7 +64,7 @@ final class Salvage {
                             ? " is missing"
                             : " has its last known value, without " + value.skipped() + " writes")
                     + ", because " + value.reason() + ".");
-            KeyState.put(slot, entry.key(), last, value.last().expireAtMs());
+            slot.setState(entry.key(), last, value.last().expireAtMs());
         });
     }
 

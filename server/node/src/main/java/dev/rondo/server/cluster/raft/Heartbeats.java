@@ -4,6 +4,8 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.routing.DiskReport;
+import dev.rondo.server.proto.RaftProtos.DiskStatus;
 import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import java.io.IOException;
@@ -73,10 +75,31 @@ final class Heartbeats {
                         .setBringsData(host == null && founding.bringsData())
                         .setAwaitsSeeds(host == null && !founding.missingSeeds().isEmpty()));
         if (host != null) {
-            details.setDisk(host.diskReport(parts.databases.memory()).toMessage());
+            details.setDisk(toMessage(host.diskReport(parts.databases.memory())));
         }
         form.addTo(details);
         return details.build();
+    }
+
+    private static DiskStatus toMessage(DiskReport disk) {
+        return DiskStatus.newBuilder()
+                .setLogBytes(disk.logBytes())
+                .setCheckpointBytes(disk.checkpointBytes())
+                .setFreeBytes(disk.freeBytes())
+                .setTotalBytes(disk.totalBytes())
+                .setNeededBytes(disk.neededBytes())
+                .setFull(disk.isFull())
+                .build();
+    }
+
+    static DiskReport fromMessage(DiskStatus disk) {
+        return new DiskReport(
+                disk.getLogBytes(),
+                disk.getCheckpointBytes(),
+                disk.getFreeBytes(),
+                disk.getTotalBytes(),
+                disk.getNeededBytes(),
+                disk.getFull());
     }
 
     void received(NodeId from, NodeStatus status) throws IOException {

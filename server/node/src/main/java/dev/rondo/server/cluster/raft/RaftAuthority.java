@@ -116,7 +116,7 @@ final class RaftAuthority implements SlotAuthority {
         Map<NodeId, DiskReport> disks = new HashMap<>();
         peers.details(DISK_AGE_NS).forEach((node, details) -> {
             if (details.hasDisk()) {
-                disks.put(node, DiskReport.of(details.getDisk()));
+                disks.put(node, Heartbeats.fromMessage(details.getDisk()));
             }
         });
         return disks;

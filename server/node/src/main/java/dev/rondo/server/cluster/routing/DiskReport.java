@@ -2,7 +2,6 @@ package dev.rondo.server.cluster.routing;
 
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
-import dev.rondo.server.proto.RaftProtos.DiskStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,27 +13,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record DiskReport(
         long logBytes, long checkpointBytes, long freeBytes, long totalBytes, long neededBytes, boolean isFull) {
-
-    public DiskStatus toMessage() {
-        return DiskStatus.newBuilder()
-                .setLogBytes(logBytes)
-                .setCheckpointBytes(checkpointBytes)
-                .setFreeBytes(freeBytes)
-                .setTotalBytes(totalBytes)
-                .setNeededBytes(neededBytes)
-                .setFull(isFull)
-                .build();
-    }
-
-    public static DiskReport of(DiskStatus message) {
-        return new DiskReport(
-                message.getLogBytes(),
-                message.getCheckpointBytes(),
-                message.getFreeBytes(),
-                message.getTotalBytes(),
-                message.getNeededBytes(),
-                message.getFull());
-    }
 
     /** What is wrong with the disk, as a sentence; null if nothing is. */
     public @Nullable String shortage(String node) {

@@ -19,6 +19,7 @@ import dev.rondo.server.config.Directive;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.encoding.Glob;
+import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
@@ -47,9 +48,11 @@ public final class ConfigCommands {
     private static final Logger log = LoggerFactory.getLogger(ConfigCommands.class);
 
     private final NodeParts parts;
+    private final Storage storage;
 
-    public ConfigCommands(NodeParts parts) {
+    public ConfigCommands(NodeParts parts, Storage storage) {
         this.parts = parts;
+        this.storage = storage;
     }
 
     public List<CommandSpec> commands() {
@@ -232,8 +235,8 @@ public final class ConfigCommands {
         node.observers().load().resetSlots();
         node.databases().memory().eviction().resetExceeded();
         node.databases().memory().allocator().slabs().compactor().resetStats();
-        node.storage().snapshots().resetStarts();
-        node.storage().aof().rewrites().resetStarts();
+        storage.snapshots().resetStarts();
+        storage.aof().rewrites().resetStarts();
         parts.network().reset();
         call.reply().ok();
     }

@@ -17,6 +17,7 @@ import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.keyspace.KeyCounts;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.Version;
+import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
@@ -37,9 +38,11 @@ public final class ServerCommands {
             Set.of("nosave", "save", "now", "force", "safe", "failover", "abort");
 
     private final NodeParts parts;
+    private final Storage storage;
 
-    public ServerCommands(NodeParts parts) {
+    public ServerCommands(NodeParts parts, Storage storage) {
         this.parts = parts;
+        this.storage = storage;
     }
 
     public List<CommandSpec> commands() {
@@ -146,7 +149,7 @@ public final class ServerCommands {
             return;
         }
         if (words.contains("nosave")) {
-            parts.node().get().storage().endWithoutSaving();
+            storage.endWithoutSaving();
         }
         Client.of(call).connection().suspendUntilStop();
         stop.run();
@@ -162,14 +165,14 @@ public final class ServerCommands {
         node.pauseGate().pause(PauseGate.Cause.SHUTDOWN, PauseGate.Mode.WRITE, Long.MAX_VALUE);
         DiskWork.answer(call, "shutdown", () -> {
             try {
-                node.storage().snapshots().saveLast();
+                storage.snapshots().saveLast();
             } catch (IOException | RuntimeException | Error e) {
                 log.error("The keys could not be saved", e);
                 if (!must) {
                     node.pauseGate().unpause(PauseGate.Cause.SHUTDOWN);
                     return reply -> reply.error("ERR Errors trying to SHUTDOWN. Check logs.");
                 }
-                node.storage().endWithoutSaving();
+                storage.endWithoutSaving();
             }
             stop.run();
             return reply -> {};

@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.snapshot.Snapshots;
 import java.io.IOException;
@@ -31,9 +32,11 @@ public final class SnapshotCommands {
     private static final long MS_PER_S = 1000;
 
     private final NodeParts parts;
+    private final Storage storage;
 
-    public SnapshotCommands(NodeParts parts) {
+    public SnapshotCommands(NodeParts parts, Storage storage) {
         this.parts = parts;
+        this.storage = storage;
     }
 
     public List<CommandSpec> commands() {
@@ -56,11 +59,11 @@ public final class SnapshotCommands {
     }
 
     private Snapshots snapshots() {
-        return parts.node().get().storage().snapshots();
+        return storage.snapshots();
     }
 
     private Aof aof() {
-        return parts.node().get().storage().aof();
+        return storage.aof();
     }
 
     private void rewriteLog(Call call) {

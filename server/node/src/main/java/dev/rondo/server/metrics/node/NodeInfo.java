@@ -57,6 +57,7 @@ public final class NodeInfo {
     private final NodeRuntime runtime;
     private final Supplier<Node> node;
     private final String multiplexer;
+    private final Storage storage;
     private final Config config;
     private final NetworkStats network;
     private final String runId;
@@ -84,6 +85,7 @@ public final class NodeInfo {
     public NodeInfo(
             Sockets sockets,
             Supplier<Node> node,
+            Storage storage,
             Config config,
             NetworkStats network,
             Broker broker,
@@ -94,6 +96,7 @@ public final class NodeInfo {
         this.runId = runId;
         this.startedAtNs = runtime.nanoTime();
         this.node = node;
+        this.storage = storage;
         this.multiplexer = sockets.multiplexer();
         this.config = config;
         this.network = network;
@@ -292,7 +295,7 @@ public final class NodeInfo {
                         stats.used() - Math.min(stats.used(), memory.usage().storedBytes()))
                 .field("mem_clients_normal", stats.clients())
                 .field("mem_replication_backlog", 0)
-                .field("mem_aof_buffer", node.get().storage().aof().unwrittenBytes())
+                .field("mem_aof_buffer", storage.aof().unwrittenBytes())
                 .field("lazyfree_pending_objects", memory.allocator().lazyFree().pendingKeys())
                 .field("lazyfreed_objects", commandStats().sum(shard -> shard.lazilyFreed));
         allocator(text, AllocatorStats.of(stats, memory), memory.allocator().slabs(), resident);
@@ -323,7 +326,7 @@ public final class NodeInfo {
 
     /** Snapshots, the AOF, and the last load. */
     private void persistence(InfoText text) {
-        Storage storage = node.get().storage();
+
         Snapshots snapshots = storage.snapshots();
         Aof aof = storage.aof();
         AofRewrites rewrites = aof.rewrites();

@@ -31,12 +31,14 @@ public final class NodeMetrics {
 
     private final NodeRuntime runtime;
     private final Node node;
+    private final Storage storage;
     private final Config config;
     private final Watchdog watchdog;
 
-    public NodeMetrics(Node node, Config config, Watchdog watchdog) {
+    public NodeMetrics(Node node, Storage storage, Config config, Watchdog watchdog) {
         this.runtime = node.runtime();
         this.node = node;
+        this.storage = storage;
         this.config = config;
         this.watchdog = watchdog;
     }
@@ -178,7 +180,7 @@ public final class NodeMetrics {
     }
 
     private void persistence(Metrics metrics) {
-        Storage storage = node.storage();
+
         Snapshots snapshots = storage.snapshots();
         Aof log = storage.aof();
         metrics.gauge("rondo_loading", "Whether the node loads its data from disk", storage.isLoading())

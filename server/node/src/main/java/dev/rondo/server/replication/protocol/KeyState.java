@@ -1,7 +1,6 @@
 package dev.rondo.server.replication.protocol;
 
 import dev.rondo.server.datatype.DataTypes;
-import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Footprint;
 import dev.rondo.server.keyspace.SelectiveRemoval;
@@ -114,11 +113,6 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
         }
     }
 
-    /** Sets a key of a locked slot outside any write. A null value removes it. */
-    public static void put(Slot slot, byte[] key, @Nullable Object value, long expireAtMs) {
-        new KeyState(key, slot.position().lastVersion(), expireAtMs, value, false).applyTo(slot);
-    }
-
     /** Makes this the state of the key in a locked slot. */
     public void applyTo(Slot slot) {
         if (isFlush) {
@@ -129,19 +123,6 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
             SelectiveRemoval.flushUpTo(slot, StoredKey.databaseOf(key), version);
             return;
         }
-        if (value == null) {
-            slot.remove(key, version);
-        } else {
-            int hash = HashTable.hash(key);
-            Entry entry = slot.find(key, hash);
-            if (entry != null) {
-                slot.setValue(entry, value);
-            } else {
-                entry = slot.add(key, hash, value);
-            }
-            slot.setExpiry(entry, expireAtMs);
-            slot.setVersion(entry, version);
-        }
-        slot.listeners().touched(key);
+        slot.setState(key, value, expireAtMs, version);
     }
 }

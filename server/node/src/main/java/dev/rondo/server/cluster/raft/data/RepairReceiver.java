@@ -253,7 +253,7 @@ final class RepairReceiver {
                     if (Quarantine.valueOf(entry) == null) {
                         Value unknown =
                                 new QuarantinedValue("its repair has not ended", QuarantinedValue.LastState.LOST);
-                        KeyState.put(slot, entry.key(), unknown, Entry.NO_EXPIRY);
+                        slot.setState(entry.key(), unknown, Entry.NO_EXPIRY);
                     }
                 });
             }
@@ -277,7 +277,7 @@ final class RepairReceiver {
                     .toList();
             named.locked(List.of(key.name()), slots -> {
                 WriteApplier.displaceReaders(slots);
-                named.forEachEntry(key.name(), (slot, entry) -> KeyState.put(slot, entry.key(), null, Entry.NO_EXPIRY));
+                named.forEachEntry(key.name(), (slot, entry) -> slot.setState(entry.key(), null, Entry.NO_EXPIRY));
                 for (int i = 0; i < homes.size(); i++) {
                     store(homes.get(i), key.name().bytes(), key.values().get(i), values.get(i));
                 }

@@ -1,4 +1,4 @@
-package dev.rondo.server.dispatch.replay;
+package dev.rondo.server.persistence;
 
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.CommandSpec;
@@ -6,10 +6,10 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.dispatch.CommandSlots;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.Scripts;
+import dev.rondo.server.dispatch.replay.EffectRunner;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.SlotLocks;
-import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.snapshot.LoadException;

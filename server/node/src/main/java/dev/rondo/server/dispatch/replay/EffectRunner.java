@@ -77,7 +77,7 @@ public final class EffectRunner {
     }
 
     /** Whether an error of this class stands for an exception, and not for a reply of the command. */
-    static boolean isFault(String error) {
+    public static boolean isFault(String error) {
         return error.startsWith(FAULT);
     }
 

@@ -50,8 +50,11 @@ final class FaultInjector {
     private static final int MIN_NODES = 3;
     private static final long SHORTEST_MS = 30;
     private static final long LONGEST_MS = 12_000;
+    private static final long SHORTEST_BOOT_JUMP_MS = 1_000;
     private static final long LONGEST_CLOCK_JUMP_MS = 60_000;
     private static final long LONGEST_RECOVERY_MS = 3_000;
+    private static final long LONGEST_REWRITE_MS = 200;
+    private static final int ASK_TIMEOUT_MS = 300;
     private static final long LONGEST_DELAY_MS = 1_500;
 
     /** Longer than leave-timeout and shutdown-timeout together. */
@@ -172,7 +175,11 @@ final class FaultInjector {
         return take(1);
     }
 
+    /** Beyond three nodes, two victims cost only some slots their owners. That is a state of its own. */
     private List<Machine> someFree() {
+        if (members().size() > MIN_NODES && random.nextBoolean()) {
+            return take(2);
+        }
         return take(random.nextInt(3) > 0 ? 1 : random.nextBoolean() ? 2 : Integer.MAX_VALUE);
     }
 
@@ -222,11 +229,28 @@ final class FaultInjector {
     /** A further crash hits the recovery from the one before. */
     private void crashAgainAndAgain(FaultKind kind, Consumer<Machine> how) {
         List<Machine> victims = someFree();
+        if (random.nextInt(3) == 0) {
+            beginRewrites(victims);
+        }
         crash(kind, victims, how);
         while (!victims.isEmpty() && random.nextInt(3) == 0) {
             simulation.sleep(Duration.ofMillis(drawMs(1, LONGEST_RECOVERY_MS)));
             crash(kind, take(victims.stream(), victims.size()), how);
         }
+    }
+
+    /** A rewrite of a small AOF is over so soon that a crash would hardly ever meet one by chance. */
+    private void beginRewrites(List<Machine> victims) {
+        for (Machine machine : victims) {
+            try (RespConnection admin = simulation.connect(machine, Machine.PORT, ASK_TIMEOUT_MS)) {
+                if (admin.command("INFO", "persistence").toString().contains("aof_enabled:1")) {
+                    simulation.timeline().note("BGREWRITEAOF on " + machine + ": " + admin.command("BGREWRITEAOF"));
+                }
+            } catch (UncheckedIOException e) {
+                simulation.timeline().note("no BGREWRITEAOF on " + machine + ": " + e.getCause());
+            }
+        }
+        simulation.sleep(Duration.ofMillis(drawMs(1, LONGEST_REWRITE_MS)));
     }
 
     private void crash(FaultKind kind, List<Machine> victims, Consumer<Machine> how) {
@@ -309,10 +333,19 @@ final class FaultInjector {
         return () -> cures.forEach(Runnable::run);
     }
 
+    /**
+     * Half of the jumps come with a reboot, as with a bad hardware clock. Such a node has never seen the right time.
+     */
     private void jumpClock(Machine victim) {
-        long jumpMs = drawMs(SHORTEST_MS, LONGEST_CLOCK_JUMP_MS) * (random.nextBoolean() ? 1 : -1);
+        boolean reboots = random.nextBoolean();
+        long jumpMs = drawMs(reboots ? SHORTEST_BOOT_JUMP_MS : SHORTEST_MS, LONGEST_CLOCK_JUMP_MS)
+                * (random.nextBoolean() ? 1 : -1);
         hold(FaultKind.CLOCK_JUMP, List.of(victim), jumpMs, any -> {
             victim.moveClock(MILLISECONDS.toNanos(jumpMs));
+            if (reboots) {
+                crash(FaultKind.KILL, take(Stream.of(victim), 1), Machine::kill);
+                simulation.sleep(Duration.ofMillis(LONGEST_RECOVERY_MS));
+            }
             return () -> victim.moveClock(-MILLISECONDS.toNanos(jumpMs));
         });
     }

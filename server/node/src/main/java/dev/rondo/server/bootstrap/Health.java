@@ -95,7 +95,8 @@ final class Health {
 
     /**
      * Why a new client could not even read, as a sentence; null if it could. Unlike {@link #outage}, this does not ask
-     * whether other nodes can depend on this one: a node with a failing disk needs traffic while it has slots.
+     * whether other nodes can depend on this one: a node that was replaced, or has a failing disk, needs traffic while
+     * it has slots.
      */
     @Nullable String whyNotReady() {
         boolean servesNoSlot = databases.get(0).tally().slots(KeyCounts.Holding.SERVED) == 0;
@@ -129,7 +130,7 @@ final class Health {
         return linkFault != null ? linkFault : groupPorts.outage();
     }
 
-    private @Nullable String outage(boolean countsDisk) {
+    private @Nullable String outage(boolean mustBeDependable) {
         if (isClosing()) {
             return "The node is stopping.";
         }
@@ -141,13 +142,13 @@ final class Health {
             return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
         String ofDisk = cluster == null ? null : cluster.diskWatch().outage();
-        if (countsDisk && ofDisk != null) {
+        if (mustBeDependable && ofDisk != null) {
             return ofDisk;
         }
         if (raft != null) {
             return raft.outage();
         }
-        return cluster == null ? null : new Readiness(cluster, databases.get(0)).outage();
+        return cluster == null ? null : new Readiness(cluster, databases.get(0)).outage(mustBeDependable);
     }
 
     /** What the slots and replicas of a serving node still wait for, as a sentence; null if nothing. No probe asks. */

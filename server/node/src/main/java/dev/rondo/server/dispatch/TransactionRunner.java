@@ -193,11 +193,16 @@ final class TransactionRunner {
     /** Whether a watched key has changed, or may have changed on another node that serves its slot now. */
     private boolean isTouched(Transaction transaction) {
         List<Slot> watched = transaction.watchedSlots();
-        if (cluster && transaction.writes() && watched.stream().anyMatch(slot -> !slot.isServed())) {
+        if (cluster && watched.stream().anyMatch(slot -> mayHaveOtherPrimary(slot, transaction))) {
             return true;
         }
         watched.forEach(call::seen);
         return transaction.isTouched(databases.expiryTimeMs(execution.nowMs()));
+    }
+
+    /** The new primary of a parked slot takes writes before its answer arrives. A reader may watch a replica. */
+    private static boolean mayHaveOtherPrimary(Slot slot, Transaction transaction) {
+        return slot.role() == Slot.Role.PARKED || transaction.writes() && !slot.isPrimary();
     }
 
     private void runQueued(ScriptRun run, ReplyWriter reply) {

@@ -19,12 +19,16 @@ public final class Readiness {
         this.keyspace = keyspace;
     }
 
-    /** Why the node does not serve, as a sentence; null if it does. */
-    public @Nullable String outage() {
+    /**
+     * Why the node does not serve, as a sentence; null if it does.
+     *
+     * @param mustBeMember false if it is enough to serve slots that the table of the others gives to nobody
+     */
+    public @Nullable String outage(boolean mustBeMember) {
         if (cluster.ownership().lease().isOver(runtime.nanoTime(), runtime.wallMs())) {
             return "The node asks the others whether they have replaced it.";
         }
-        if (cluster.ownership().isReplaced()) {
+        if (mustBeMember && cluster.ownership().isReplaced()) {
             return "The other nodes have replaced this one, and it has not returned yet.";
         }
         return null;

@@ -13,12 +13,13 @@ import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One of three nodes in commit mode {@code replica} is cut off, and clients go on writing to it. */
+/** Nodes in commit mode {@code replica} are cut off, and clients go on using them. */
 class CutOffNodeTest {
 
     private static final List<String> ELEMENTS =
@@ -57,6 +58,22 @@ class CutOffNodeTest {
             assertEquals(bulk("acknowledged"), cluster.route("GET", tag + "a"));
             assertTrue(cluster.route("GET", tag + "b").isNil(), "half of a transaction");
         }
+    }
+
+    /** Both owners of a slot stand still. They learn of the new table before they are members again. */
+    @Test
+    void aReplacedNodeIsReadyWhileItServesSlotsThatNobodyElseHas() {
+        Cluster cluster = scenario.sharded(Mode.REPLICA, 4, "appendonly yes");
+        Machine owner = cluster.node(3);
+        String key = cluster.keyOf("", owner, cluster.node(1));
+
+        List<Runnable> resume = List.of(owner.pause(), cluster.node(1).pause());
+        cluster.sleep(Duration.ofSeconds(6));
+        resume.forEach(Runnable::run);
+        cluster.eventually(() -> cluster.hasLogged(owner, "this node was replaced"));
+
+        assertEquals(integer(0), cluster.ask(owner, "EXISTS", key));
+        assertEquals("Ready.", cluster.page(owner, "/ready").body());
     }
 
     /** Without RONDO LOCAL, the flush would not begin, because the node reaches no owner of some slots. */

@@ -174,9 +174,9 @@ abstract class ClusterNode implements NodeForm {
     }
 
     @Override
-    public @Nullable String outage(boolean countsDisk) {
-        String ofDisk = countsDisk ? replicator().diskFault() : null;
-        return ofDisk != null ? ofDisk : replicator().outage();
+    public @Nullable String outage(boolean mustBeDependable) {
+        String unfit = mustBeDependable ? replicator().whyUndependable() : null;
+        return unfit != null ? unfit : replicator().outage();
     }
 
     @Override

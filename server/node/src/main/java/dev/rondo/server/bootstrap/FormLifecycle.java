@@ -43,9 +43,9 @@ interface FormLifecycle {
     /**
      * Why a node that has started does not serve, as a sentence; null if it does.
      *
-     * @param countsDisk whether a failing disk is a reason
+     * @param mustBeDependable whether {@link Replicator#whyUndependable} counts too
      */
-    default @Nullable String outage(boolean countsDisk) {
+    default @Nullable String outage(boolean mustBeDependable) {
         return null;
     }
 

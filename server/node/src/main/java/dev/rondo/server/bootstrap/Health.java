@@ -73,7 +73,8 @@ final class Health {
 
     /**
      * Why a new client could not even read, as a sentence; null if it could. Unlike {@link #outage}, this does not ask
-     * whether other nodes can depend on this one: a node with a failing disk needs traffic while it has slots.
+     * whether other nodes can depend on this one: a node that was replaced, or has a failing disk, needs traffic while
+     * it has slots.
      */
     @Nullable String whyNotReady() {
         boolean servesNoSlot = databases.get(0).keyCounts().slots(KeyCounts.Holding.SERVED) == 0;
@@ -94,7 +95,7 @@ final class Health {
         return servesNoSlot && form.knowsNoServer() ? "The node serves no slot, and knows no node that does." : null;
     }
 
-    private @Nullable String outage(boolean countsDisk) {
+    private @Nullable String outage(boolean mustBeDependable) {
         if (isClosing()) {
             return "The node is stopping.";
         }
@@ -105,7 +106,7 @@ final class Health {
         if (!stuck.isEmpty()) {
             return "The node is stuck. These threads make no progress: " + String.join(", ", stuck) + ".";
         }
-        return form.outage(countsDisk);
+        return form.outage(mustBeDependable);
     }
 
     @Nullable String pendingWork() {

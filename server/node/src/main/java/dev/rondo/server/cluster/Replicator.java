@@ -38,8 +38,8 @@ public interface Replicator extends AutoCloseable {
     /** Why this node does not serve all commands, as a sentence; null if it does. */
     @Nullable String outage();
 
-    /** Why the disk keeps this node from taking slots, as a sentence; null if it does not. The node may still serve. */
-    default @Nullable String diskFault() {
+    /** Why others can't depend on this node, although it may still serve some slots; null if they can. */
+    default @Nullable String whyUndependable() {
         return null;
     }
 

@@ -142,17 +142,17 @@ public final class StreamCluster implements Replicator {
 
     @Override
     public @Nullable String outage() {
-        if (shards.ownership().lease().isOver(runtime.nanoTime(), runtime.wallMs())) {
-            return "The node asks the others whether they have replaced it.";
-        }
-        return shards.ownership().isReplaced()
-                ? "The other nodes have replaced this one, and it has not returned yet."
+        return shards.ownership().lease().isOver(runtime.nanoTime(), runtime.wallMs())
+                ? "The node asks the others whether they have replaced it."
                 : null;
     }
 
     @Override
-    public @Nullable String diskFault() {
-        return diskWatch.outage();
+    public @Nullable String whyUndependable() {
+        String ofDisk = diskWatch.outage();
+        return ofDisk == null && shards.ownership().isReplaced()
+                ? "The other nodes have replaced this one, and it has not returned yet."
+                : ofDisk;
     }
 
     @Override

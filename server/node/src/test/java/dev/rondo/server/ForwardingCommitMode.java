@@ -1,12 +1,12 @@
 package dev.rondo.server;
 
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.CommitStats;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /** Forwards the abstract methods to another commit mode. A test overrides what it wants to change. */
 interface ForwardingCommitMode extends CommitMode {
@@ -33,7 +33,12 @@ interface ForwardingCommitMode extends CommitMode {
     }
 
     @Override
-    default @Nullable CommitLedger newLedger(Runnable progress) {
-        return inner().newLedger(progress);
+    default CommitPath path(Consumer<PendingCommit> pending) {
+        return inner().path(pending);
+    }
+
+    @Override
+    default void whenProgressed(Runnable action) {
+        inner().whenProgressed(action);
     }
 }

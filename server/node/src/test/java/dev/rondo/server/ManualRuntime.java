@@ -7,12 +7,19 @@ import dev.rondo.runtime.ProcessFacts;
 import dev.rondo.runtime.ThreadOptions;
 import dev.rondo.runtime.Worker;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** A runtime for the test of one class: the test has the clock for durations, and runs the steps of the agents. */
 public final class ManualRuntime implements NodeRuntime {
@@ -21,6 +28,8 @@ public final class ManualRuntime implements NodeRuntime {
     private final LongSupplier nanoTime;
     private final List<Agent> agents = new ArrayList<>();
     private final boolean startsAgents;
+    private final Map<String, Integer> limits = new HashMap<>();
+    private @Nullable Executor tasks;
 
     private ManualRuntime(LongSupplier nanoTime, boolean startsAgents) {
         this.nanoTime = nanoTime;
@@ -35,6 +44,18 @@ public final class ManualRuntime implements NodeRuntime {
     /** Agents run on real threads. */
     public static ManualRuntime withClock(LongSupplier nanoTime) {
         return new ManualRuntime(nanoTime, true);
+    }
+
+    /** Passes the tasks of all new executors to the test. */
+    public ManualRuntime runningTasksOn(Executor executor) {
+        tasks = executor;
+        return this;
+    }
+
+    /** Replaces the usual value of a limit. */
+    public ManualRuntime withLimit(String name, int value) {
+        limits.put(name, value);
+        return this;
     }
 
     /** The agents that have not ended, in the order of their start. */
@@ -113,7 +134,7 @@ public final class ManualRuntime implements NodeRuntime {
 
     @Override
     public int limit(String name, int usual, int least) {
-        return real.limit(name, usual, least);
+        return limits.getOrDefault(name, real.limit(name, usual, least));
     }
 
     @Override
@@ -128,7 +149,16 @@ public final class ManualRuntime implements NodeRuntime {
 
     @Override
     public ExecutorService newExecutor(String name, int threads) {
-        return real.newExecutor(name, threads);
+        Executor ofTest = tasks;
+        if (ofTest == null) {
+            return real.newExecutor(name, threads);
+        }
+        return new ThreadPoolExecutor(0, 1, 0, TimeUnit.SECONDS, new SynchronousQueue<>()) {
+            @Override
+            public void execute(Runnable task) {
+                ofTest.execute(task);
+            }
+        };
     }
 
     @Override

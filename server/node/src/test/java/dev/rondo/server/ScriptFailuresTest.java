@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.Condition;
-import dev.rondo.server.commit.Effects;
+import dev.rondo.server.commit.CommitPath;
+import dev.rondo.server.commit.PendingCommit;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -51,40 +51,12 @@ class ScriptFailuresTest {
         }
 
         @Override
-        public CommitLedger newLedger(Runnable progress) {
-            return new Ledger();
-        }
-    }
-
-    private final class Ledger implements CommitLedger {
-        private int size;
-
-        @Override
-        public void commit(Effects effects, long nowMs) {
-            size += isMemoryUsedUp ? 1 : 0;
-        }
-
-        @Override
-        public int size() {
-            return size;
-        }
-
-        @Override
-        public void truncate(int newSize) {
-            size = newSize;
-        }
-
-        @Override
-        public PendingCommits handOver(int kept) {
-            throw new OutOfMemoryError("as the test wants");
-        }
-
-        @Override
-        public void adopt(PendingCommits commits) {}
-
-        @Override
-        public Condition take() {
-            throw new AssertionError("nothing is noted");
+        public CommitPath path(Consumer<PendingCommit> pending) {
+            return (effects, nowMs) -> {
+                if (isMemoryUsedUp) {
+                    pending.accept(null); // the ledger fails when it copies this for the client's event loop
+                }
+            };
         }
     }
 }

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.Condition;
+import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,69 +27,33 @@ class UnconfirmedReadsTest {
     /** Turns the reply to each read into an error with the slots. */
     private record Refusing(CommitMode inner) implements ForwardingCommitMode {
         @Override
-        public CommitLedger newLedger(Runnable progress) {
-            return new Reads();
+        public CommitPath path(Consumer<PendingCommit> pending) {
+            return new CommitPath() {
+                @Override
+                public void commit(Effects effects, long nowMs) {}
+
+                @Override
+                public void read(Slot slot) {
+                    pending.accept(new RefusedRead(slot.index()));
+                }
+            };
         }
     }
 
-    private record Slots(List<Integer> indexes) implements CommitLedger.PendingCommits, Condition {
+    private record RefusedRead(int slot) implements PendingCommit {
         @Override
-        public boolean decide() {
+        public boolean isDecided(boolean reconsiders) {
             return true;
         }
 
         @Override
-        public boolean reconsider() {
-            return true;
+        public boolean isConfirmed() {
+            return false;
         }
 
         @Override
-        public boolean decideEach() {
-            return true;
-        }
-
-        @Override
-        public String error(int first, int next, boolean withTls) {
-            return refusal(indexes.subList(first, next));
-        }
-    }
-
-    private static final class Reads implements CommitLedger {
-        private final List<Integer> slots = new ArrayList<>();
-
-        @Override
-        public void commit(Effects effects, long nowMs) {}
-
-        @Override
-        public void read(Slot slot) {
-            slots.add(slot.index());
-        }
-
-        @Override
-        public int size() {
-            return slots.size();
-        }
-
-        @Override
-        public void truncate(int newSize) {
-            slots.subList(newSize, slots.size()).clear();
-        }
-
-        @Override
-        public PendingCommits handOver(int kept) {
-            Slots pendingCommits = new Slots(List.copyOf(slots.subList(kept, slots.size())));
-            truncate(kept);
-            return pendingCommits;
-        }
-
-        @Override
-        public void adopt(PendingCommits commits) {
-            slots.addAll(((Slots) commits).indexes);
-        }
-
-        @Override
-        public Condition take() {
-            return (Slots) handOver(0);
+        public String error(List<PendingCommit> request, boolean withTls) {
+            return refusal(request.stream().map(PendingCommit::slot).toList());
         }
     }
 

@@ -57,7 +57,7 @@ public final class BrokenNode {
     private static EffectApplier skippingOneInAHundred(EffectApplier whole) {
         AtomicLong count = new AtomicLong();
         return (slot, version, nowMs, command) ->
-                count.incrementAndGet() % 100 == 0 || whole.apply(slot, version, nowMs, command);
+                count.incrementAndGet() % 100 == 0 ? null : whole.apply(slot, version, nowMs, command);
     }
 
     /** Never holds a reply back. */

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.Test;
 class SimulateTest {
 
     /** Replicas pretend to apply the writes to some slots. */
-    private static final TestHooks DEAF_REPLICAS = TestHooks.NONE.withEffects(applier ->
-            (slot, version, nowMs, command) -> slot.index() % 8 == 0 || applier.apply(slot, version, nowMs, command));
+    private static final TestHooks DEAF_REPLICAS =
+            TestHooks.NONE.withEffects(applier -> (slot, version, nowMs, command) ->
+                    slot.index() % 8 == 0 ? null : applier.apply(slot, version, nowMs, command));
 
     private record Run(int exitCode, String output) {
         String find(String regex) {

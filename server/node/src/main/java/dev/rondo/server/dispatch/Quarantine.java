@@ -79,9 +79,13 @@ public final class Quarantine {
         return count.keys() == 0;
     }
 
-    /** Rejects a client's command that needs the value of a quarantined key. */
+    /**
+     * Rejects a client's command that needs the value of a quarantined key. A request over several slots runs on copies,
+     * which have a count of their own, and may come from other nodes.
+     */
     void check(Call call) {
-        if (count.keys() > 0 && !isExempt(call) && blocks(call.database(), call.spec(), call.arguments())) {
+        boolean hasAny = call.keyspace().memory().quarantined().keys() > 0;
+        if (hasAny && !isExempt(call) && blocks(call.database(), call.spec(), call.arguments())) {
             throw new CommandException(Errors.QUARANTINED);
         }
     }

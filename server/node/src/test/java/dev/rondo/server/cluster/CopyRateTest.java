@@ -11,7 +11,7 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.table.SimulatedMembers;
 import dev.rondo.server.cluster.table.SimulatedNode;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.commit.ReplicaCondition;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -181,18 +181,17 @@ class CopyRateTest {
         for (int slot = 0; slot < SLOTS; slot++) {
             write(slot, "k", 2000);
         }
-        CommitLedger ledger =
-                oldOwner.replication.replicaMode(new SimulatedRules()).newLedger(() -> {});
+        CommitLedger ledger = new CommitLedger(oldOwner.replication.replicaMode(new SimulatedRules()));
         byte[][] set = {Ascii.bytes("SET"), Ascii.bytes("k"), new byte[2000]};
-        ReplicaCondition commit = SimulatedCommands.commit(ledger, oldOwner.keyspace.slot(last), NOW_MS, set);
-        assertFalse(commit.reconsider(), "nobody has a copy");
+        PendingCommit commit = SimulatedCommands.commit(ledger, oldOwner.keyspace.slot(last), NOW_MS, set);
+        assertFalse(commit.isDecided(true), "nobody has a copy");
         int ms = msUntilCopiedFrom(last);
         assertTrue(ms < 20, ms + " ms until it was copied");
         assertFalse(areCopiedFrom(0), "the others come later");
-        commit.reconsider();
+        commit.isDecided(true);
         settle();
-        assertTrue(commit.reconsider());
-        assertEquals(ReplicaCondition.State.CONFIRMED, commit.state(0));
+        assertTrue(commit.isDecided(true));
+        assertEquals(SimulatedCommands.State.CONFIRMED, SimulatedCommands.stateOf(commit));
     }
 
     /** The table names the new replica like any other one. Only the primary knows that it has no copy yet. */

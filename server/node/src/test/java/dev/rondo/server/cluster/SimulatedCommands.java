@@ -1,10 +1,12 @@
 package dev.rondo.server.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.commit.Effects;
-import dev.rondo.server.commit.ReplicaCondition;
-import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.SelectiveRemoval;
@@ -23,6 +25,16 @@ import org.jspecify.annotations.Nullable;
  * becomes visible.
  */
 public final class SimulatedCommands {
+    /** What has become of a write in mode {@code replica}. */
+    public enum State {
+        WAITING,
+        CONFIRMED,
+        /** The rules let the client get its normal reply without a confirmation. */
+        UNCONFIRMED,
+        /** Another node serves the slot, and the client gets an error. */
+        LOST
+    }
+
     private SimulatedCommands() {}
 
     /** The stored keys of an effect. */
@@ -72,12 +84,12 @@ public final class SimulatedCommands {
     }
 
     /** Runs a command and commits it. The effect is the command itself. */
-    public static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, byte[]... command) {
+    public static PendingCommit commit(CommitLedger ledger, Slot slot, long nowMs, byte[]... command) {
         return commit(ledger, slot, nowMs, List.<byte[][]>of(command));
     }
 
     /** The same for a transaction. */
-    public static ReplicaCondition commit(CommitLedger ledger, Slot slot, long nowMs, List<byte[][]> commands) {
+    public static PendingCommit commit(CommitLedger ledger, Slot slot, long nowMs, List<byte[][]> commands) {
         slot.lock();
         try {
             long version = slot.position().nextVersion(nowMs);
@@ -88,7 +100,7 @@ public final class SimulatedCommands {
                 effects.add(command);
             }
             ledger.commit(effects, nowMs);
-            return (ReplicaCondition) ledger.take();
+            return ledger.handOver(0).all().get(0).request(null);
         } finally {
             slot.unlock();
         }
@@ -204,11 +216,24 @@ public final class SimulatedCommands {
      *
      * @param pass lets time pass, and processes everything that is possible
      */
-    public static State outcome(ReplicaCondition commit, Runnable pass) {
+    public static State outcome(PendingCommit commit, Runnable pass) {
         for (int round = 0; round < 2; round++) {
             pass.run();
-            commit.reconsider();
+            commit.isDecided(true);
         }
-        return commit.state(0);
+        return stateOf(commit);
+    }
+
+    /** Reconsiders a write. */
+    public static State stateOf(PendingCommit commit) {
+        if (!commit.isDecided(true)) {
+            return State.WAITING;
+        }
+        if (commit.isConfirmed()) {
+            return State.CONFIRMED;
+        }
+        String error = commit.error(List.of(commit), false);
+        assertTrue(error == null || error.equals(CommitMode.LOST_TO_ANOTHER), error);
+        return error == null ? State.UNCONFIRMED : State.LOST;
     }
 }

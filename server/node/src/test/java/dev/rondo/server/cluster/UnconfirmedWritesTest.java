@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
+import dev.rondo.server.cluster.SimulatedCommands.State;
 import dev.rondo.server.cluster.table.SimulatedMembers;
 import dev.rondo.server.cluster.table.SimulatedNode;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitRules.WithoutReplicas;
-import dev.rondo.server.commit.ReplicaCondition;
-import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
@@ -49,7 +49,7 @@ class UnconfirmedWritesTest {
 
     private SimulatedNode start(int number, SimulatedDisk disk) {
         SimulatedNode node = cluster.start(number, disk);
-        ledgers.put(node, node.replication.replicaMode(rules).newLedger(() -> {}));
+        ledgers.put(node, new CommitLedger(node.replication.replicaMode(rules)));
         return node;
     }
 
@@ -92,7 +92,7 @@ class UnconfirmedWritesTest {
         return cluster.nodes.get(cluster.newest.owners(SLOT).get(place).id());
     }
 
-    private ReplicaCondition write(SimulatedNode node, long clockErrorMs, String command) {
+    private PendingCommit write(SimulatedNode node, long clockErrorMs, String command) {
         Slot slot = node.keyspace.slot(SLOT);
         assertTrue(slot.isPrimary());
         byte[][] words = Stream.of(command.split(" ")).map(Ascii::bytes).toArray(byte[][]::new);
@@ -155,7 +155,7 @@ class UnconfirmedWritesTest {
     void theyAreDiscardedIfTheNodeHasNotNoticedTheCut() {
         begin(3);
         SimulatedNode lone = cutOff(0);
-        ReplicaCondition rename = write(lone, HOUR_MS, "RENAME old list");
+        PendingCommit rename = write(lone, HOUR_MS, "RENAME old list");
         acknowledge("APPEND list 2");
 
         connect(lone);

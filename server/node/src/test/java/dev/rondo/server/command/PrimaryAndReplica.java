@@ -1,7 +1,7 @@
 package dev.rondo.server.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
@@ -91,7 +91,7 @@ public final class PrimaryAndReplica {
         return (batch, atMs) -> {
             for (int i = 0; i < batch.size(); i++) {
                 byte[][] effect = batch.command(i);
-                assertTrue(
+                assertNull(
                         applier.apply(batch.slot(), batch.version(i), atMs + 3_600_000, effect),
                         () -> "the replica refuses " + Ascii.string(effect[0]));
             }

@@ -9,7 +9,7 @@ import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules.WithoutReplicas;
-import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.dispatch.ScriptedCommits.State;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.Listener;
@@ -23,7 +23,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -49,7 +48,7 @@ class HeldRepliesTest {
      * </ul>
      */
     private final class Answers implements RequestHandler {
-        private final HeldReplies held = Objects.requireNonNull(HeldReplies.of(mode, nowNs::get, errors::add));
+        private final HeldReplies held = HeldReplies.of(mode, nowNs::get, errors::add);
 
         @Override
         public Object opened(Connection connection) {
@@ -68,7 +67,7 @@ class HeldRepliesTest {
             int firstCommit = held.ledger().size();
             String name = Ascii.string(arguments[0]);
             for (int i = 1; i < arguments.length && !name.equals("read"); i++) {
-                ((ScriptedCommits.Ledger) held.ledger()).note(Ascii.string(arguments[i]));
+                mode.note(Ascii.string(arguments[i]));
             }
             if (!name.equals("quiet")) {
                 reply.bulk(arguments[1]);
@@ -237,16 +236,6 @@ class HeldRepliesTest {
     }
 
     @Test
-    void ofARequestsWritesTheOneThatIsLostIsToldOf() {
-        WireClient client = connect();
-        sendHeld(client, "write a b c", "write d");
-        mode.decided("b", State.LOST);
-        pass(ScriptedCommits.TIMEOUT_MS);
-        assertEquals(TAKEN_OVER, client.read());
-        assertEquals(IN_VAIN, client.read());
-    }
-
-    @Test
     void whatIsLostAlreadyIsAnErrorAtOnce() {
         mode.decided("a", State.LOST);
         WireClient client = connect();
@@ -325,7 +314,7 @@ class HeldRepliesTest {
     void anAcknowledgementInTheMiddleOfALookLeadsToAnother() {
         WireClient client = connect();
         sendHeld(client, "write a");
-        mode.inTheMiddle = mode::progress;
+        mode.inTheMiddle.set(mode::progress);
         mode.progress();
         looked();
         assertEquals(2, mode.decided.get());
@@ -333,7 +322,7 @@ class HeldRepliesTest {
 
     @Test
     void anAcknowledgementThatComesWhileRepliesAreBeingHeldIsNotMissed() {
-        mode.inTheFirstLook = mode::progress;
+        mode.inTheFirstLook.set(mode::progress);
         sendHeld(connect(), "write a");
         await().until(() -> mode.decided.get() == 1);
     }

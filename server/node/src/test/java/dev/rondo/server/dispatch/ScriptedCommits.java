@@ -1,45 +1,56 @@
 package dev.rondo.server.dispatch;
 
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.CommitStats;
-import dev.rondo.server.commit.Effects;
-import dev.rondo.server.commit.ReplicaCondition;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A commit mode in which commits have names, and the test decides their results. As with real replicas, the results of
- * a batch become known together, unless {@link ReplicaCondition#decideEach} is called.
- */
+/** A commit mode for one event loop, in which commits have names, and the test decides their results. */
 final class ScriptedCommits implements CommitMode, CommitRules {
     static final long TIMEOUT_MS = 3_600_000;
 
+    enum State {
+        WAITING,
+        CONFIRMED,
+        /** The slot has no replica. */
+        UNREPLICATED,
+        /** Another node serves the slot. */
+        LOST
+    }
+
     volatile WithoutReplicas withoutReplicas = WithoutReplicas.REFUSE;
     /** Called once, during the next check that follows an acknowledgement. */
-    volatile @Nullable Runnable inTheMiddle;
+    final AtomicReference<@Nullable Runnable> inTheMiddle = new AtomicReference<>();
     /** Called once, during the next check without an acknowledgement, such as the first check of a batch. */
-    volatile @Nullable Runnable inTheFirstLook;
+    final AtomicReference<@Nullable Runnable> inTheFirstLook = new AtomicReference<>();
     /** Number of checks after an acknowledgement, and of checks without one. */
     final AtomicInteger decided = new AtomicInteger();
 
     final AtomicInteger reconsidered = new AtomicInteger();
     private final CommitStats stats = new CommitStats();
-    private final Map<String, ReplicaCondition.State> outcomes = new ConcurrentHashMap<>();
+    private final Map<String, State> outcomes = new ConcurrentHashMap<>();
     private final List<String> failing = new CopyOnWriteArrayList<>();
     private final List<Runnable> loops = new CopyOnWriteArrayList<>();
 
+    private volatile Consumer<PendingCommit> ledger;
+
+    /** Makes a commit. Called on the event loop. */
+    void note(String commit) {
+        ledger.accept(new Named(commit));
+    }
+
     /** Sets the result of a commit. Nobody is notified. */
-    void decided(String commit, ReplicaCondition.State outcome) {
+    void decided(String commit, State outcome) {
         outcomes.put(commit, outcome);
     }
 
@@ -69,9 +80,14 @@ final class ScriptedCommits implements CommitMode, CommitRules {
     }
 
     @Override
-    public CommitLedger newLedger(Runnable progress) {
-        loops.add(progress);
-        return new Ledger();
+    public CommitPath path(Consumer<PendingCommit> pending) {
+        ledger = pending;
+        return path();
+    }
+
+    @Override
+    public void whenProgressed(Runnable action) {
+        loops.add(action);
     }
 
     @Override
@@ -94,98 +110,54 @@ final class ScriptedCommits implements CommitMode, CommitRules {
         return 0;
     }
 
-    /** The commits of one event loop, by name. */
-    final class Ledger implements CommitLedger {
-        private final List<String> noted = new ArrayList<>();
+    private final class Named implements PendingCommit {
+        private final String name;
+        private boolean isLast = true; // of its batch
+        private State state = State.WAITING;
 
-        void note(String commit) {
-            noted.add(commit);
+        Named(String name) {
+            this.name = name;
         }
 
         @Override
-        public void commit(Effects effects, long nowMs) {
-            throw new AssertionError("commits are noted by name");
+        public PendingCommit request(@Nullable PendingCommit previous) {
+            if (previous instanceof Named before) {
+                before.isLast = false;
+            }
+            return this;
         }
 
         @Override
-        public int size() {
-            return noted.size();
+        public boolean isDecided(boolean reconsiders) {
+            if (isLast) {
+                noteCheck(reconsiders);
+            }
+            if (reconsiders && failing.contains(name)) {
+                throw new IllegalStateException("as the test wants");
+            }
+            state = outcomes.getOrDefault(name, State.WAITING);
+            return state != State.WAITING;
         }
 
         @Override
-        public void truncate(int newSize) {
-            noted.subList(newSize, noted.size()).clear();
+        public boolean isConfirmed() {
+            return state == State.CONFIRMED;
         }
 
         @Override
-        public PendingCommits handOver(int kept) {
-            throw new AssertionError("there is one event loop");
-        }
-
-        @Override
-        public void adopt(PendingCommits commits) {
-            throw new AssertionError("there is one event loop");
-        }
-
-        @Override
-        public ReplicaCondition take() {
-            List<String> taken = List.copyOf(noted);
-            noted.clear();
-            return new Batch(taken);
+        public @Nullable String error(List<PendingCommit> request, boolean withTls) {
+            if (withoutReplicas == WithoutReplicas.CONTINUE) {
+                return null;
+            }
+            return state == State.LOST ? LOST_TO_ANOTHER : NOT_REPLICATED;
         }
     }
 
-    private final class Batch implements ReplicaCondition {
-        private final List<String> commits;
-        private final State[] states;
-
-        Batch(List<String> commits) {
-            this.commits = commits;
-            this.states = new State[commits.size()];
-            Arrays.fill(states, State.WAITING);
-        }
-
-        @Override
-        public boolean decide() {
-            decided.incrementAndGet();
-            Runnable middle = inTheMiddle;
-            inTheMiddle = null;
-            if (middle != null) {
-                middle.run();
-            }
-            return outcomes.keySet().containsAll(commits) && decideEach();
-        }
-
-        @Override
-        public boolean reconsider() {
-            reconsidered.incrementAndGet();
-            Runnable middle = inTheFirstLook;
-            inTheFirstLook = null;
-            if (middle != null) {
-                middle.run();
-            }
-            if (commits.stream().anyMatch(failing::contains)) {
-                throw new IllegalStateException("as the test wants");
-            }
-            return outcomes.keySet().containsAll(commits) && decideEach();
-        }
-
-        @Override
-        public boolean decideEach() {
-            for (int i = 0; i < states.length; i++) {
-                states[i] = outcomes.getOrDefault(commits.get(i), State.WAITING);
-            }
-            return !Arrays.asList(states).contains(State.WAITING);
-        }
-
-        @Override
-        public State state(int commit) {
-            return states[commit];
-        }
-
-        @Override
-        public CommitMode mode() {
-            return ScriptedCommits.this;
+    private void noteCheck(boolean reconsiders) {
+        (reconsiders ? reconsidered : decided).incrementAndGet();
+        Runnable once = (reconsiders ? inTheFirstLook : inTheMiddle).getAndSet(null);
+        if (once != null) {
+            once.run();
         }
     }
 }

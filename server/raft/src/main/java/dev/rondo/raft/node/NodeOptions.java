@@ -55,10 +55,6 @@ public record NodeOptions(int groups, Duration tick, RaftOptions raft, long kept
         return new NodeOptions(groups, tick, changed, keptLogBytes, maxUnappliedBytes);
     }
 
-    public NodeOptions withKeptLogBytes(long bytes) {
-        return new NodeOptions(groups, tick, raft, bytes, maxUnappliedBytes);
-    }
-
     /** The size of an entry, unless a single record is larger. Each group that this node leads keeps such a block. */
     int maxBatchBytes() {
         return (int) Math.min(raft.maxMessageBytes(), Math.max(MIN_BATCH_BYTES, keptLogBytes));

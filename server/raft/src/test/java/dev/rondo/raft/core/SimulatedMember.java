@@ -2,6 +2,7 @@ package dev.rondo.raft.core;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -106,7 +107,7 @@ final class SimulatedMember {
     }
 
     boolean propose(byte[] command) {
-        Position position = group().propose(command);
+        Position position = group().propose(ByteBuffer.wrap(command));
         if (position != null) {
             proposals.add(position);
         }

@@ -133,12 +133,10 @@ final class ListMachine implements StateMachine {
         int mustSee = cluster.history.known(group, slot).size() + 1;
         long value = cluster.history.nextValue();
         list.add(value);
-        byte[] bytes = ByteBuffer.allocate(RECORD_BYTES)
+        long number = term.propose(RECORD_BYTES, (array, at) -> ByteBuffer.wrap(array, at, RECORD_BYTES)
                 .putInt(slot)
                 .putInt(list.size())
-                .putLong(value)
-                .array();
-        long number = term.propose(bytes);
+                .putLong(value));
         state.lastRecords[slot] = number;
         requests.add(new Request(term, number, 0, group, slot, List.copyOf(list), mustSee));
         return true;
@@ -202,12 +200,12 @@ final class ListMachine implements StateMachine {
     }
 
     @Override
-    public CompletableFuture<?> apply(int group, Iterable<byte[]> committed) {
-        List<byte[]> records = new ArrayList<>();
+    public CompletableFuture<?> apply(int group, Iterable<ByteBuffer> committed) {
+        List<ByteBuffer> records = new ArrayList<>();
         committed.forEach(records::add);
         State state = states[group];
         assertEquals(0, state.applyingBytes, "the machine has not applied the last records yet");
-        state.applyingBytes = records.stream().mapToInt(each -> each.length).sum();
+        state.applyingBytes = records.stream().mapToInt(ByteBuffer::remaining).sum();
         if (state.unlocked != null) {
             state.lastTask = state.lastTask.thenCombine(state.unlocked, Boolean::logicalAnd);
         }
@@ -235,11 +233,10 @@ final class ListMachine implements StateMachine {
         return states[group].applyingBytes;
     }
 
-    private void apply(State state, List<byte[]> records) {
+    private void apply(State state, List<ByteBuffer> records) {
         assertTrue(state.isLoaded, "there is no state to apply records to");
         assertNull(state.serving, "records of another leader come while the state is served");
-        for (byte[] bytes : records) {
-            ByteBuffer record = ByteBuffer.wrap(bytes);
+        for (ByteBuffer record : records) {
             List<Long> list = state.slots.get(record.getInt());
             int number = record.getInt();
             long value = record.getLong();

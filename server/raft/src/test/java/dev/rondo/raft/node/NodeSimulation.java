@@ -15,6 +15,7 @@ final class NodeSimulation {
     private static final int GROUPS = 2;
     private static final int ELECTION_TICKS = 10;
     private static final Duration TICK = Duration.ofMillis(10);
+    private static final int UNAPPLIED_MESSAGES = 64;
     private static final int DURATION = 3000;
     private static final int READERS_PERIOD = 200;
     /** How long it may take until all is well after all faults have ended: 50 election timeouts. */
@@ -22,9 +23,10 @@ final class NodeSimulation {
 
     /** The options that are tested. */
     enum Variant {
-        LOG_IN_MEMORY,
-        LOG_ON_DISK,
-        /** Also with the log on disk. A node crashes only when the last one has recovered. */
+        FREQUENT_CHECKPOINTS,
+        /** The logs get longer, so that more entries come from the disk. */
+        RARE_CHECKPOINTS,
+        /** Also with rare checkpoints. A node crashes only when the last one has recovered. */
         ACKNOWLEDGED_IN_MEMORY
     }
 
@@ -47,21 +49,17 @@ final class NodeSimulation {
             boolean isTraced) {
         this.variant = variant;
         random = new SplittableRandom(seed);
-        int smallBytes = variant == Variant.LOG_IN_MEMORY ? 1 : 80; // a read from the disk brings four messages
+        int smallBytes = variant == Variant.FREQUENT_CHECKPOINTS ? 1 : 80;
         RaftOptions raft =
                 new RaftOptions(ELECTION_TICKS, 1 + random.nextInt(3), random.nextBoolean() ? smallBytes : 200, 4);
-        NodeOptions options = new NodeOptions(GROUPS, TICK, raft, random.nextInt(3) * 100L);
-        if (variant != Variant.LOG_IN_MEMORY) {
-            Acknowledgement level = variant == Variant.LOG_ON_DISK ? Acknowledgement.SYNCED : Acknowledgement.IN_MEMORY;
-            options = new NodeOptions(
-                    GROUPS,
-                    TICK,
-                    raft.with(level, Integer.MAX_VALUE),
-                    options.keptLogBytes(),
-                    options.maxUnappliedBytes(),
-                    true,
-                    true);
-        }
+        Acknowledgement level =
+                variant == Variant.ACKNOWLEDGED_IN_MEMORY ? Acknowledgement.IN_MEMORY : Acknowledgement.SYNCED;
+        NodeOptions options = new NodeOptions(
+                GROUPS,
+                TICK,
+                raft.with(level, Integer.MAX_VALUE),
+                random.nextInt(3) * 100L,
+                UNAPPLIED_MESSAGES * raft.maxMessageBytes());
         cluster = new SimulatedCluster(new SimulatedCluster.Setting(options, invariants, mistakes, isTraced), random);
         maxPause = random.nextBoolean() ? 50 : 400;
     }
@@ -85,7 +83,7 @@ final class NodeSimulation {
         }
         repeat(random.nextBoolean() ? 10 : 30, this::request);
         repeat(random.nextInt(3) == 0 ? 40 : 200, this::fault);
-        repeat(variant == Variant.LOG_IN_MEMORY ? 50 : 150, this::checkpoint);
+        repeat(variant == Variant.FREQUENT_CHECKPOINTS ? 50 : 150, this::checkpoint);
         repeat(random.nextBoolean() ? 100 : 500, this::transfer);
         cluster.runFor(DURATION);
         recover();

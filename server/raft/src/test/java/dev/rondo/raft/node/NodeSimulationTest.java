@@ -36,7 +36,7 @@ class NodeSimulationTest {
         LongAdder transfers = new LongAdder();
         LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES) : LongStream.of(SCHEDULE);
         seeds.parallel().forEach(seed -> {
-            NodeSimulation simulation = run(seed, Variant.LOG_IN_MEMORY);
+            NodeSimulation simulation = run(seed, Variant.FREQUENT_CHECKPOINTS);
             writes.add(simulation.cluster().history.writes());
             reads.add(simulation.cluster().history.reads());
             transfers.add(simulation.transfers());
@@ -59,8 +59,8 @@ class NodeSimulationTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"LOG_ON_DISK", "ACKNOWLEDGED_IN_MEMORY"})
-    void noScheduleWithTheLogOnDiskBreaksAPromise(Variant variant) {
+    @EnumSource(names = {"RARE_CHECKPOINTS", "ACKNOWLEDGED_IN_MEMORY"})
+    void noScheduleWithALongLogBreaksAPromise(Variant variant) {
         LongStream seeds = SCHEDULE == 0 ? LongStream.range(FIRST, FIRST + SCHEDULES / 3) : LongStream.of(SCHEDULE);
         long reads = seeds.parallel()
                 .flatMap(seed -> run(seed, variant).cluster().nodes().stream().mapToLong(node -> node.store.reads))
@@ -87,7 +87,7 @@ class NodeSimulationTest {
     private static boolean isNoticed(String fault, Set<NodeInvariant> invariants, Set<ListMachine.Mistake> mistakes) {
         return LongStream.rangeClosed(1, MAX_SEARCH).parallel().anyMatch(seed -> {
             try {
-                run(seed, Variant.LOG_IN_MEMORY, invariants, mistakes, false);
+                run(seed, Variant.FREQUENT_CHECKPOINTS, invariants, mistakes, false);
                 return false;
             } catch (AssertionError e) {
                 if (TRACE) {

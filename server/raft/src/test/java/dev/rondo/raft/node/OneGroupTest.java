@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Stories of nodes with {@link NodeOptions#ofOneGroup}. They have the real timeouts, in simulated milliseconds. */
+/** Stories of nodes with a single group. They have the real timeouts, in simulated milliseconds. */
 class OneGroupTest {
     private static final int LOG_BYTES = 2048;
 
@@ -22,7 +22,7 @@ class OneGroupTest {
     private LeaderTerm term;
 
     private void start(Acknowledgement level, int nodes) {
-        NodeOptions options = NodeOptions.ofOneGroup(level, 32L * LOG_BYTES);
+        NodeOptions options = NodeOptions.of(1, level, 32L * LOG_BYTES);
         cluster = new SimulatedCluster(SimulatedCluster.Setting.intact(options), new SplittableRandom(1));
         cluster.network.calm();
         for (int number = 1; number <= nodes; number++) {
@@ -200,7 +200,7 @@ class OneGroupTest {
             writeAndCommit(20);
         }
         cluster.runFor(1000);
-        assertTrue(cluster.await(leader.raft().logBytes())[0] <= LOG_BYTES);
+        assertTrue(cluster.await(leader.raft().logBytes()) <= LOG_BYTES);
         int reads = leader.store.reads;
         cluster.runFor(10_000);
         assertEquals(reads, leader.store.reads, "nothing is read for a dead follower");

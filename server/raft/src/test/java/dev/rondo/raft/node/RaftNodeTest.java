@@ -35,7 +35,7 @@ class RaftNodeTest {
     }
 
     private static SimulatedCluster newCluster(int groups, Set<NodeInvariant> invariants, RaftOptions raft) {
-        NodeOptions options = new NodeOptions(groups, Duration.ofMillis(10), raft, 0);
+        NodeOptions options = new NodeOptions(groups, Duration.ofMillis(10), raft, 0, 64 * raft.maxMessageBytes());
         SimulatedCluster cluster = new SimulatedCluster(
                 new SimulatedCluster.Setting(options, invariants, Set.of(), false), new SplittableRandom(1));
         cluster.network.calm();
@@ -80,6 +80,7 @@ class RaftNodeTest {
     @Test
     void recordsThatWaitShareAnEntry() {
         SimulatedNode leader = leader();
+        write(leader, 3300); // the first blocks are small
         long before = execute(leader, RaftGroup::lastIndex);
         write(leader, 1000);
         assertEquals(before + 1, execute(leader, RaftGroup::lastIndex));
@@ -203,7 +204,8 @@ class RaftNodeTest {
             write(leader, 200);
         }
         long most = 200L * raft.maxMessageBytes();
-        assertTrue(execute(leader, RaftGroup::logBytes) > most);
+        assertTrue(leader.store.sizes().get(0).bytes() > most);
+        assertTrue(slow.store.sizes().get(0).bytes() < most);
         assertTrue(execute(slow, RaftGroup::logBytes) < most);
         slow.machine().unlock(0);
         cluster.runUntil("equal states", () -> cluster.isEqual(0));

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
@@ -30,6 +31,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -43,7 +45,11 @@ class RaftThreadTest {
     private static final int CLIENTS = 4;
     private static final int BATCHES = 100;
     private static final int BATCH = 50;
-    private static final NodeOptions OPTIONS = new NodeOptions(GROUPS, Duration.ofMillis(20), RaftOptions.DEFAULT, 0);
+    /** Enough for all entries, because the store forgets them. */
+    private static final int LOG_BYTES = 16 << 20;
+
+    private static final NodeOptions OPTIONS =
+            new NodeOptions(GROUPS, Duration.ofMillis(20), RaftOptions.DEFAULT, LOG_BYTES, LOG_BYTES);
 
     private final Object progress = new Object();
     private final Map<MemberId, Node> nodes = new ConcurrentHashMap<>();
@@ -62,6 +68,16 @@ class RaftThreadTest {
             if (isBroken) {
                 throw new IOException("the disk is broken");
             }
+        }
+
+        @Override
+        public List<Entry> read(int group, long index, long maxBytes) {
+            throw new AssertionError("all entries stay in memory");
+        }
+
+        @Override
+        public Map<Integer, Size> sizes() {
+            return Map.of();
         }
 
         @Override
@@ -106,11 +122,10 @@ class RaftThreadTest {
         }
 
         @Override
-        public CompletableFuture<?> apply(int group, Iterable<byte[]> records) {
+        public CompletableFuture<?> apply(int group, Iterable<ByteBuffer> records) {
             synchronized (groups[group]) {
                 assertNull(groups[group].serving);
-                records.forEach(
-                        each -> groups[group].values.add(ByteBuffer.wrap(each).getLong()));
+                records.forEach(each -> groups[group].values.add(each.getLong()));
             }
             return CompletableFuture.completedFuture(true);
         }
@@ -171,7 +186,7 @@ class RaftThreadTest {
                     term = present;
                     groups[group].values.add(value);
                     last = term.propose(
-                            ByteBuffer.allocate(Long.BYTES).putLong(value).array());
+                            Long.BYTES, (array, at) -> ByteBuffer.wrap(array).putLong(at, value));
                 }
             }
             LeaderTerm served = Objects.requireNonNull(term);

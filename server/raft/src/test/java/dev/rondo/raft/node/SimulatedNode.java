@@ -37,7 +37,6 @@ final class SimulatedNode {
     SimulatedNode(MemberId id, SimulatedCluster cluster) {
         this.id = id;
         this.cluster = cluster;
-        store.isLogOnDisk = cluster.setting.options().isLogOnDisk();
     }
 
     void start() {

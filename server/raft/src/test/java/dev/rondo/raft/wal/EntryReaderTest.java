@@ -8,8 +8,10 @@ import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -26,7 +28,7 @@ class EntryReaderTest {
 
     private WriteAheadLog open() throws IOException {
         return WriteAheadLog.open(
-                NodeRuntime.system(), DiskFolder.open(folder), "cluster", 7, true, SEGMENT_BYTES, new Random(1));
+                NodeRuntime.system(), DiskFolder.open(folder), "cluster", 7, SEGMENT_BYTES, new Random(1));
     }
 
     private WriteAheadLog filled() throws IOException {
@@ -44,11 +46,22 @@ class EntryReaderTest {
         return "command " + index + ".".repeat(ENTRY_BYTES);
     }
 
+    private static List<String> commandsOf(List<Entry> entries) {
+        return entries.stream()
+                .map(entry -> ISO_8859_1
+                        .decode(((Entry.Command) entry.content()).bytes())
+                        .toString())
+                .toList();
+    }
+
+    private void replaceInFile(String text, String damaged) throws IOException {
+        Path file = folder.resolve(Segment.fileName(0));
+        Files.writeString(file, Files.readString(file, ISO_8859_1).replace(text, damaged), ISO_8859_1);
+    }
+
     private static void assertReadsFromEachIndex(WriteAheadLog log) throws IOException {
         for (int index = 1; index < ENTRIES; index++) {
-            List<String> commands = log.read(0, index, 2 * ENTRY_BYTES).stream()
-                    .map(entry -> new String(((Entry.Command) entry.content()).bytes(), ISO_8859_1))
-                    .toList();
+            List<String> commands = commandsOf(log.read(0, index, 2 * ENTRY_BYTES));
             assertEquals(List.of(command(index), command(index + 1)), commands);
         }
     }
@@ -74,17 +87,49 @@ class EntryReaderTest {
             log.write(List.of(Groups.checkpoint(0, 90)));
             assertEquals(List.of(), log.read(0, 90, Long.MAX_VALUE));
             assertEquals(10, log.read(0, 91, Long.MAX_VALUE).size());
-            assertEquals(10, log.size().entries());
-            assertEquals(10, log.size().bytes() / ENTRY_BYTES);
+            assertEquals(10, log.sizes().get(0).entries());
+            assertEquals(10, log.sizes().get(0).bytes() / ENTRY_BYTES);
         }
     }
 
     @Test
     void aDamagedEntryIsNotPassedOn() throws IOException {
         try (WriteAheadLog log = filled()) {
-            Path file = folder.resolve(Segment.fileName(0));
-            Files.writeString(file, Files.readString(file, ISO_8859_1).replace("command 17", "command 71"), ISO_8859_1);
+            replaceInFile("command 17", "command 71");
             assertThrows(CorruptWalException.class, () -> log.read(0, 17, 1));
+        }
+    }
+
+    @Test
+    void aFileThatHasLostItsEndIsDamaged() throws IOException {
+        try (WriteAheadLog log = filled();
+                FileChannel file = FileChannel.open(folder.resolve(Segment.fileName(0)), StandardOpenOption.WRITE)) {
+            file.truncate(3 * ENTRY_BYTES / 2);
+            assertEquals(List.of(command(1)), commandsOf(log.read(0, 1, 1)));
+            assertThrows(CorruptWalException.class, () -> log.read(0, 2, 1));
+        }
+    }
+
+    /** All entries are in one frame. Each has a checksum of its own, also after a restart. */
+    @Test
+    void aGroupReadsOnlyItsOwnEntriesAmongThoseOfOthers() throws IOException {
+        try (WriteAheadLog log = open()) {
+            log.write(List.of(
+                    Groups.founded(0),
+                    Groups.founded(1),
+                    Groups.entry(0, 1, "zero 1"),
+                    Groups.entry(1, 1, "one 1"),
+                    Groups.entry(0, 2, "zero 2"),
+                    Groups.entry(1, 2, "one 2"),
+                    Groups.entry(0, 3, "zero 3")));
+        }
+        try (WriteAheadLog log = open()) {
+            assertEquals(3, log.sizes().get(0).entries());
+            assertEquals(List.of("one 1", "one 2"), commandsOf(log.read(1, 1, Long.MAX_VALUE)));
+            replaceInFile("one 1", "one 7");
+            assertEquals(List.of("zero 1", "zero 2", "zero 3"), commandsOf(log.read(0, 1, Long.MAX_VALUE)));
+            assertEquals(List.of("one 2"), commandsOf(log.read(1, 2, Long.MAX_VALUE)));
+            assertThrows(CorruptWalException.class, () -> log.read(1, 1, Long.MAX_VALUE));
         }
     }
 }

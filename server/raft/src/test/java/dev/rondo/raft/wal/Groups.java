@@ -1,5 +1,7 @@
 package dev.rondo.raft.wal;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.MemberId;
@@ -7,6 +9,8 @@ import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +39,7 @@ final class Groups {
     }
 
     static Entry entry(long index, long term, byte[] command) {
-        return new Entry(index, term, new Entry.Command(command));
+        return new Entry(index, term, new Entry.Command(ByteBuffer.wrap(command)));
     }
 
     static GroupStore.Change step(
@@ -45,6 +49,23 @@ final class Groups {
     }
 
     // ---- the content of a store ----
+
+    /** What a store had when it was opened, with the commands that it has left on disk. */
+    static Map<Integer, StoredState> of(GroupStore store) throws IOException {
+        Map<Integer, StoredState> groups = new TreeMap<>();
+        for (Map.Entry<Integer, StoredState> each : store.groups().entrySet()) {
+            StoredState state = each.getValue();
+            List<Entry> entries = store.read(each.getKey(), state.snapshot().index() + 1, Long.MAX_VALUE);
+            assertEquals(state.lastIndex(), state.snapshot().index() + entries.size());
+            assertEquals(
+                    state.entries(),
+                    entries.stream()
+                            .filter(entry -> !(entry.content() instanceof Entry.Command))
+                            .toList());
+            groups.put(each.getKey(), new StoredState(state.hardState(), state.snapshot(), entries));
+        }
+        return groups;
+    }
 
     /** Returns a text that is the same for equal states. */
     static String text(Map<Integer, StoredState> groups) {
@@ -59,7 +80,8 @@ final class Groups {
                         .append('=');
                 text.append(
                         each.content() instanceof Entry.Command command
-                                ? new String(command.bytes(), StandardCharsets.ISO_8859_1)
+                                ? StandardCharsets.ISO_8859_1.decode(
+                                        command.bytes().duplicate())
                                 : each.content());
             }
             text.append('\n');

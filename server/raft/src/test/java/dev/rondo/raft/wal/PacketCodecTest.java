@@ -1,6 +1,5 @@
 package dev.rondo.raft.wal;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PacketCodecTest {
@@ -34,7 +34,7 @@ class PacketCodecTest {
     private static final long MAX = Long.MAX_VALUE;
     private static final Members MEMBERS = new Members(List.of(A, B), List.of(new MemberId(3, 3)));
 
-    /** All kinds of messages except those with commands, which can't be compared with equals. */
+    /** All kinds of messages. */
     private static final List<Message> MESSAGES = List.of(
             new Message.VoteRequest(A, B, 1, Ballot.PRE_VOTE, new Position(7, 1)),
             new Message.VoteRequest(A, B, 2, Ballot.TRANSFER, new Position(MAX, MAX)),
@@ -97,9 +97,44 @@ class PacketCodecTest {
                     (Message.AppendRequest) found.get(0).message();
             assertEquals(2, received.entries().size());
             for (Entry each : received.entries()) {
-                assertArrayEquals(command, ((Entry.Command) each.content()).bytes());
+                assertEquals(ByteBuffer.wrap(command), ((Entry.Command) each.content()).bytes());
             }
         }
+    }
+
+    @Test
+    void aPacketRefersToLargeCommandsAndCopiesSmallOnes() throws IOException {
+        byte[] block = new byte[10_000];
+        new Random(1).nextBytes(block);
+        List<Entry> entries = List.of(
+                new Entry(1, 3, new Entry.Command(ByteBuffer.wrap(block, 0, 4000))),
+                new Entry(2, 3, new Entry.Command(ByteBuffer.wrap(block, 4000, 1000))),
+                new Entry(3, 3, new Entry.Command(ByteBuffer.wrap(block, 5000, 4000))));
+        List<GroupMessage> messages =
+                inGroups(List.of(new Message.AppendRequest(A, B, 3, new Position(0, 0), entries, 0), MESSAGES.get(0)));
+        assertEquals(
+                List.of(0, 5000),
+                Stream.of(PacketCodec.encode(messages))
+                        .filter(piece -> piece.array() == block)
+                        .map(ByteBuffer::position)
+                        .toList());
+        for (int follower = 0; follower < 2; follower++) { // sending moves the positions of the pieces only
+            assertEquals(messages, decode(encode(messages)));
+        }
+    }
+
+    /** A small command would keep the whole packet in memory. */
+    @Test
+    void aReceivedCommandRefersToItsPacketOnlyIfItIsMostOfIt() throws IOException {
+        List<Entry> entries = List.of(Groups.entry(1, 3, new byte[2000]), Groups.entry(2, 3, new byte[4000]));
+        byte[] packet = encode(inGroups(List.of(new Message.AppendRequest(A, B, 3, new Position(0, 0), entries, 0))));
+        Message.AppendRequest received = (Message.AppendRequest)
+                PacketCodec.decode(packet, 0, packet.length).get(0).message();
+        assertEquals(
+                List.of(false, true),
+                received.entries().stream()
+                        .map(each -> ((Entry.Command) each.content()).bytes().array() == packet)
+                        .toList());
     }
 
     @Test
@@ -166,10 +201,11 @@ class PacketCodecTest {
     }
 
     private static byte[] encode(List<GroupMessage> messages) {
-        ByteBuffer packet = PacketCodec.encode(messages);
-        byte[] bytes = new byte[packet.remaining()];
-        packet.get(bytes);
-        return bytes;
+        ByteBuffer[] pieces = PacketCodec.encode(messages);
+        ByteBuffer packet = ByteBuffer.allocate(
+                Stream.of(pieces).mapToInt(ByteBuffer::remaining).sum());
+        Stream.of(pieces).forEach(packet::put);
+        return packet.array();
     }
 
     /** Decodes a packet that has other bytes before and behind it. */

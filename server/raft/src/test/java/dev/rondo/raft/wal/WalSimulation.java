@@ -10,6 +10,7 @@ import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +92,7 @@ final class WalSimulation {
             }
             try {
                 WriteAheadLog log =
-                        WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, false, SEGMENT_BYTES, random);
+                        WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random);
                 check(log, possible);
                 restarts++;
                 return log;
@@ -103,8 +104,8 @@ final class WalSimulation {
         }
     }
 
-    private void check(WriteAheadLog log, List<Map<Integer, StoredState>> possible) {
-        String found = Groups.text(log.groups());
+    private void check(WriteAheadLog log, List<Map<Integer, StoredState>> possible) throws IOException {
+        String found = Groups.text(Groups.of(log));
         written = possible.stream()
                 .filter(each -> Groups.text(each).equals(found))
                 .findFirst()
@@ -172,6 +173,6 @@ final class WalSimulation {
         }
         byte[] bytes = new byte[random.nextInt(random.nextInt(20) == 0 ? 3000 : 50)];
         random.nextBytes(bytes);
-        return new Entry.Command(bytes);
+        return new Entry.Command(ByteBuffer.wrap(bytes));
     }
 }

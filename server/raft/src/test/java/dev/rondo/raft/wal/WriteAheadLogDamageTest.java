@@ -31,7 +31,7 @@ class WriteAheadLogDamageTest {
     private WriteAheadLog log;
 
     private static WriteAheadLog open(SimulatedFolder folder) throws IOException {
-        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, false, SEGMENT_BYTES, new Random(1));
+        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, new Random(1));
     }
 
     @BeforeEach
@@ -63,7 +63,7 @@ class WriteAheadLogDamageTest {
 
     private static String read(SimulatedFolder damaged) {
         try {
-            return Groups.text(open(damaged).groups());
+            return Groups.text(Groups.of(open(damaged)));
         } catch (IOException e) {
             return REFUSED;
         }

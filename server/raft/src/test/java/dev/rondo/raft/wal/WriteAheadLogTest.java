@@ -32,7 +32,7 @@ class WriteAheadLogTest {
     private final SimulatedFolder folder = new SimulatedFolder();
 
     private WriteAheadLog open() throws IOException {
-        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, false, SEGMENT_BYTES, random);
+        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random);
     }
 
     private static List<GroupStore.Change> entries(int group, int from, int to) {
@@ -43,7 +43,7 @@ class WriteAheadLogTest {
 
     private Map<Integer, StoredState> reopen() throws IOException {
         try (WriteAheadLog log = open()) {
-            return log.groups();
+            return Groups.of(log);
         }
     }
 
@@ -61,7 +61,7 @@ class WriteAheadLogTest {
         }
         try (WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), path, "cluster", 7)) {
             assertEquals(self, log.self());
-            Map<Integer, StoredState> groups = log.groups();
+            Map<Integer, StoredState> groups = Groups.of(log);
             assertEquals(10, groups.get(3).entries().size());
             List<GroupStore.Change> all = new ArrayList<>(records);
             all.addAll(List.of(checkpoint(3, 90), entry(4, 1, "x".repeat(3_000_000))));
@@ -90,25 +90,23 @@ class WriteAheadLogTest {
         open().close();
         IOException node = assertThrows(
                 IOException.class,
-                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 8, false, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 8, SEGMENT_BYTES, random));
         assertEquals(
                 "The Raft log in simulated belongs to node 7 of cluster cluster, not to node 8 of cluster cluster",
                 node.getMessage());
         assertThrows(
                 IOException.class,
-                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "other", 7, false, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "other", 7, SEGMENT_BYTES, random));
         open().close();
     }
 
     @Test
     void theIdOfAClusterHasALimit() throws IOException {
-        WriteAheadLog.open(
-                        NodeRuntime.system(), new SimulatedFolder(), "x".repeat(256), 7, false, SEGMENT_BYTES, random)
+        WriteAheadLog.open(NodeRuntime.system(), new SimulatedFolder(), "x".repeat(256), 7, SEGMENT_BYTES, random)
                 .close();
         assertThrows(
                 IllegalArgumentException.class,
-                () -> WriteAheadLog.open(
-                        NodeRuntime.system(), folder, "x".repeat(257), 7, false, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "x".repeat(257), 7, SEGMENT_BYTES, random));
         assertEquals(List.of(), folder.names());
     }
 
@@ -224,9 +222,9 @@ class WriteAheadLogTest {
             folder.capacity(room[0]);
             return true;
         });
-        WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, false, SEGMENT_BYTES, random)
+        WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, SEGMENT_BYTES, random)
                 .write(List.of(founded(1)));
-        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, false, SEGMENT_BYTES, random);
+        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, SEGMENT_BYTES, random);
         for (int i = 1; i <= 300; i++) {
             log.write(entries(1, i, i));
         }
@@ -243,7 +241,7 @@ class WriteAheadLogTest {
             folder.heal();
             return true;
         });
-        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), healing, "cluster", 7, false, 1 << 20, random);
+        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), healing, "cluster", 7, 1 << 20, random);
         folder.failAfter(2); // the force after the write
 
         assertThrows(IOException.class, () -> log.write(List.of(founded(1))));
@@ -276,8 +274,7 @@ class WriteAheadLogTest {
     void theRemainsOfADeletedFileAreNotRead() throws IOException {
         open().close();
         SimulatedFolder deleted = folder.copy();
-        WriteAheadLog old =
-                WriteAheadLog.open(NodeRuntime.system(), deleted, "cluster", 7, false, SEGMENT_BYTES, random);
+        WriteAheadLog old = WriteAheadLog.open(NodeRuntime.system(), deleted, "cluster", 7, SEGMENT_BYTES, random);
         old.write(List.of(founded(1)));
         old.write(List.of(entry(1, 1, "old")));
         old.write(List.of(entry(1, 2, "old")));
@@ -333,8 +330,7 @@ class WriteAheadLogTest {
             damaged.delete(name);
             CorruptWalException refusal = assertThrows(
                     CorruptWalException.class,
-                    () -> WriteAheadLog.open(
-                            NodeRuntime.system(), damaged, "cluster", 7, false, SEGMENT_BYTES, random));
+                    () -> WriteAheadLog.open(NodeRuntime.system(), damaged, "cluster", 7, SEGMENT_BYTES, random));
             assertTrue(refusal.getMessage().contains("new member"), refusal.getMessage());
         }
     }

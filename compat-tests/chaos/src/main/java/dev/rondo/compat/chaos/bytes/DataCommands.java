@@ -49,7 +49,7 @@ final class DataCommands {
             true);
 
     DataCommands() {
-        databases.memory().heapBytes(MAX_DATA_BYTES);
+        databases.memory().limits().heapBytes(MAX_DATA_BYTES);
     }
 
     /** Returns the commands by the names that ACL rules use. */

@@ -17,19 +17,20 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
-/** {@code rondo admin quarantine}. It uses only commands on keys, so the user's rules for keys apply. */
+/** {@code rondo admin quarantine}. It reads and changes keys as any client does, so the user's rules for keys apply. */
 final class QuarantineAction {
     private static final String RELEASE = "--release";
     private static final Pattern DATABASE = Pattern.compile("^db(\\d+):", Pattern.MULTILINE);
+    /** In a line of CLUSTER NODES. */
+    private static final int FIELDS_BEFORE_SLOTS = 8;
 
-    private final RespClient server;
     private final PrintStream out;
     private final boolean releases;
     private long keys;
     private long failures;
 
-    private QuarantineAction(RespClient server, PrintStream out, boolean releases) {
-        this.server = server;
+    private QuarantineAction(PrintStream out, boolean releases) {
+
         this.out = out;
         this.releases = releases;
     }
@@ -46,26 +47,46 @@ final class QuarantineAction {
     }
 
     private static void run(Session session, ParseResult options) throws IOException {
+        QuarantineAction action = new QuarantineAction(session.out(), options.hasMatchedOption(RELEASE));
+        String pattern = options.matchedOptionValue(RELEASE, "*");
         try (RespClient server = session.connectAsClient()) {
-            QuarantineAction action = new QuarantineAction(server, session.out(), options.hasMatchedOption(RELEASE));
             if (String.valueOf(server.command("INFO", "cluster")).contains("cluster_enabled:1")) {
-                server.command("RONDO", "LOCAL"); // this node would redirect the keys of its former slots
+                for (String address : primariesOf(server)) {
+                    try (RespClient node = session.connect(address)) { // it leaves out its former slots
+                        action.scan(node, pattern);
+                    }
+                }
+            } else {
+                action.scan(server, pattern);
             }
-            Matcher databases = DATABASE.matcher(String.valueOf(server.command("INFO", "keyspace")));
-            server.useBinaryElements();
-            while (databases.find()) {
-                action.scan(databases.group(1), options.matchedOptionValue(RELEASE, "*"));
-            }
-            session.out()
-                    .println((action.releases ? "Released keys: " : "Quarantined keys: ")
-                            + (action.keys - action.failures));
-            if (action.failures > 0) {
-                throw new IOException("some keys were not released; delete them, or restore them from a backup");
-            }
+        }
+        session.out()
+                .println(
+                        (action.releases ? "Released keys: " : "Quarantined keys: ") + (action.keys - action.failures));
+        if (action.failures > 0) {
+            throw new IOException("some keys were not released; delete them, or restore them from a backup");
         }
     }
 
-    private void scan(String database, String pattern) throws IOException {
+    /** The addresses of the nodes of a sharded cluster that serve slots. */
+    private static List<String> primariesOf(RespClient node) throws IOException {
+        return String.valueOf(node.command("CLUSTER", "NODES"))
+                .lines()
+                .map(line -> line.split(" "))
+                .filter(fields -> fields.length > FIELDS_BEFORE_SLOTS)
+                .map(fields -> fields[1].substring(0, fields[1].indexOf('@')))
+                .toList();
+    }
+
+    private void scan(RespClient server, String pattern) throws IOException {
+        Matcher databases = DATABASE.matcher(String.valueOf(server.command("INFO", "keyspace")));
+        server.useBinaryElements();
+        while (databases.find()) {
+            scan(server, databases.group(1), pattern);
+        }
+    }
+
+    private void scan(RespClient server, String database, String pattern) throws IOException {
         server.command("SELECT", database);
         String type = QuarantinedValue.TYPE.redisName();
         String cursor = "0";
@@ -74,19 +95,19 @@ final class QuarantineAction {
                     Replies.list(server.command("SCAN", cursor, "MATCH", pattern, "TYPE", type, "COUNT", "1000"));
             cursor = Ascii.string((byte[]) page.get(0));
             for (Object key : Replies.list(page.get(1))) {
-                visit(database, (byte[]) key);
+                visit(server, database, (byte[]) key);
             }
         } while (!cursor.equals("0"));
     }
 
-    private void visit(String database, byte[] key) throws IOException {
+    private void visit(RespClient server, String database, byte[] key) throws IOException {
         server.await(server.send(Ascii.bytes("WATCH"), key));
-        QuarantinedValue value = read(key);
+        QuarantinedValue value = read(server, key);
         if (value != null) {
             keys++;
             out.println(quoted(key) + " in database " + database + ": " + Ascii.quoted(Ascii.bytes(value.reason())));
             print(value);
-            String failure = releases ? release(key, value.last()) : null;
+            String failure = releases ? release(server, key, value.last()) : null;
             if (failure != null) {
                 failures++;
                 out.println("  not released: " + failure);
@@ -96,7 +117,7 @@ final class QuarantineAction {
     }
 
     /** Null if a client has ended the quarantine since the scan. */
-    private @Nullable QuarantinedValue read(byte[] key) throws IOException {
+    private static @Nullable QuarantinedValue read(RespClient server, byte[] key) throws IOException {
         try {
             return server.await(server.send(Ascii.bytes("DUMP"), key)) instanceof byte[] payload
                             && DumpPayload.parse(payload, AllTypes.TYPES) instanceof QuarantinedValue value
@@ -125,7 +146,8 @@ final class QuarantineAction {
     }
 
     /** Returns why the key stays as it is; null if it is released. */
-    private @Nullable String release(byte[] key, QuarantinedValue.LastState last) throws IOException {
+    private static @Nullable String release(RespClient server, byte[] key, QuarantinedValue.LastState last)
+            throws IOException {
         if (last.existed() && last.payload().length == 0) {
             return "its last value was not kept";
         }

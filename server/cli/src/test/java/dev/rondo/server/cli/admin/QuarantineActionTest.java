@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.LocalCluster;
 import dev.rondo.server.PlainNode;
 import dev.rondo.server.RondoServer;
 import dev.rondo.server.WireClient;
@@ -14,7 +15,10 @@ import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -41,6 +45,24 @@ class QuarantineActionTest {
             admin(node, " --release *", 1, "Released keys: 1", "was not kept", "not released: ERR DUMP payload");
             assertEquals("none", client.call("TYPE", "new"));
             assertEquals("quarantined", client.call("TYPE", "large"));
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void inAShardedClusterItCoversTheSlotsOfAllNodes() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(3, "commit-mode raft", "cluster-databases 2")) {
+            List<String> keys = IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();
+            for (String key : keys) {
+                try (WireClient client = WireClient.to(cluster.primaryOf(key).port())) {
+                    client.call("SELECT", "1");
+                    quarantine(client, key, LastState.MISSING);
+                }
+            }
+            RondoServer node = cluster.nodes().get(0);
+            admin(node, "", 0, "\"key7\" in database 1", "Quarantined keys: 20");
+            admin(node, " --release key1*", 0, "Released keys: 11");
+            admin(node, "", 0, "Quarantined keys: 9");
         }
     }
 

@@ -99,7 +99,7 @@ final class GroupStats {
                         stats().filter(each -> each.leader() == null).count())
                 .gauge(
                         "rondo_raft_log_bytes",
-                        "Changes in the log that no checkpoint has",
+                        "Entries of the Raft logs that are in memory",
                         stats().mapToLong(Sample::logBytes).sum())
                 .gauges(
                         "rondo_raft_term",

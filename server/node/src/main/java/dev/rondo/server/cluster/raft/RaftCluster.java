@@ -907,11 +907,13 @@ public final class RaftCluster implements SlotAuthority, AutoCloseable {
 
     /** Waits while the other members of a group need keys that only this node has. They would quarantine these keys. */
     private void awaitRepairs() {
+        long self = PeerTable.number(service.self().id());
         long endNs = runtime.nanoTime() + ReplicatedGroup.MAX_REPAIR_NS;
         while (runtime.nanoTime() - endNs < 0
                 && IntStream.range(0, peerTable.groupCount())
                         .anyMatch(group -> data.isRepairing(group)
-                                && peerTable.ready(group, FRESH_NS).isEmpty())) {
+                                && peerTable.ready(group, FRESH_NS).stream()
+                                        .allMatch(member -> member.node() == self))) {
             runtime.pause(TimeUnit.MILLISECONDS.toNanos(TICK_MS));
         }
     }

@@ -25,11 +25,6 @@ import org.jspecify.annotations.Nullable;
 public final class CheckpointFile implements AutoCloseable {
     private final KeyspaceSnapshot snapshot;
 
-    /**
-     * Takes the snapshot. No script may be half done.
-     *
-     * @param moment runs with every slot locked, and must not block
-     */
     private CheckpointFile(KeyspaceSnapshot snapshot) {
         this.snapshot = snapshot;
     }

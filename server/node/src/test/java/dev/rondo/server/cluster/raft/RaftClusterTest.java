@@ -17,14 +17,16 @@ import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.cluster.raft.data.RaftCommitsTest;
+import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.command.Clock;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
@@ -59,7 +61,7 @@ class RaftClusterTest {
     private static final String ID = "89abcdef01234567".repeat(2) + "00000000";
     private static final long MARK = 0x89abcdef01234567L;
     private static final long LATE_TERM = 1000;
-    private static final EffectApplier NO_EFFECTS = (slot, version, nowMs, command) -> false;
+    private static final EffectApplier NO_EFFECTS = (slot, version, nowMs, command) -> "ERR no effect is expected";
 
     @TempDir
     Path folder;
@@ -104,14 +106,23 @@ class RaftClusterTest {
                 service,
                 databases,
                 Form.SHARDED,
-                parts -> new ShardedForm(parts, service, NO_EFFECTS, RaftCommitsTest.RULES, slot -> {}),
+                parts -> new ShardedForm(
+                        parts,
+                        service.self().id(),
+                        service.replication().states(),
+                        ShardedForm.redirectionsOf(service),
+                        NO_EFFECTS,
+                        new SimulatedRules(),
+                        slot -> {}),
                 clock,
                 Duration.ofMillis(500),
                 folder,
                 List.of(),
                 () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5)),
                 null,
-                isBehind -> {},
+                () -> new CommandTable(List.of()),
+                new PauseGate(),
+                new Watchdog(NodeRuntime.system(), () -> 0),
                 failures::add);
         service.governBy(cluster);
         cluster.membersChanged(List.of(SELF, OTHER));
@@ -209,7 +220,7 @@ class RaftClusterTest {
         SlotState slot = service.replication().states().of(0);
         await().until(() -> {
             Message heartbeat = new Message.Heartbeat(leader, self, term.incrementAndGet(), 0, 0, false);
-            ByteBuffer packet = PacketCodec.encode(List.of(new GroupMessage(0, heartbeat)));
+            ByteBuffer packet = PacketCodec.encode(List.of(new GroupMessage(0, heartbeat)))[0];
             byte[] body = new byte[packet.remaining()];
             packet.get(body);
             receive(newcomer, PeerSender.Kind.RAFT, MARK, body);

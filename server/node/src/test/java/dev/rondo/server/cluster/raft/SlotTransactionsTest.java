@@ -5,9 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.cluster.raft.TransactionClient.Outcome;
-import dev.rondo.server.cluster.raft.TransactionCluster.Node;
+import dev.rondo.server.cluster.raft.data.MemoryCluster;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Node;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.memory.EvictionPolicy;
 import dev.rondo.server.memory.EvictionRules;
+import dev.rondo.server.resp.Ascii;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -38,91 +42,108 @@ class SlotTransactionsTest {
         return keys;
     }
 
-    private static TransactionClient setAll(TransactionCluster cluster, Node to, int value) {
-        return TransactionClient.send(cluster, to, ALL, commands -> {
+    private static TransactionClient setAll(Node to, int value) {
+        return TransactionClient.send(to, ALL, commands -> {
             String number = Integer.toString(value);
             return commands.run("MSET", "a", number, "b", number) + commands.run("SET", "c", number);
         });
     }
 
     /** Restarts the nodes that are down, and gives each group its usual leader. */
-    private static void prepare(TransactionCluster cluster) {
-        cluster.nodes().forEach(Node::start);
+    private static void prepare(MemoryCluster cluster) {
+        cluster.nodes.forEach(Node::start);
         for (int i = 0; i < KEYS.length; i++) {
-            cluster.lead(KEYS[i], cluster.nodes().get(i));
+            cluster.lead(KEYS[i], cluster.nodes.get(i));
         }
-        cluster.runUntil("the end of all transactions", cluster::isSettled);
+        cluster.tick(); // all nodes hear of the leaders
+        cluster.until(() -> isSettled(cluster));
+    }
+
+    /** Whether no slot has a trace of a transaction, and all nodes have the same keys. */
+    private static boolean isSettled(MemoryCluster cluster) {
+        return ALL.stream().allMatch(key -> cluster.leader(MemoryCluster.groupOf(key)) != null)
+                && cluster.nodes.stream()
+                        .flatMap(node -> node.slots().stream())
+                        .allMatch(slot -> slot.metadata().isEmpty() && !slot.isOccupied())
+                && cluster.nodes.stream()
+                                .map(SlotTransactionsTest::keysOf)
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
+    /** All strings on a node. */
+    private static Map<String, String> keysOf(Node node) {
+        Map<String, String> keys = new TreeMap<>();
+        for (Slot slot : node.slots()) {
+            slot.forEach(entry -> keys.put(Ascii.string(entry.key()), Ascii.string(StringValue.bytes(entry.value()))));
+        }
+        return keys;
     }
 
     @Test
     void aRequestChangesSeveralGroupsFromAnyNode() {
-        TransactionCluster cluster = new TransactionCluster(folder, 4, KEYS);
+        MemoryCluster cluster = MemoryCluster.sharded(folder, 4, KEYS);
         for (int i = 0; i < 3; i++) {
             prepare(cluster);
-            TransactionClient client = setAll(cluster, cluster.nodes().get(i), i);
-            cluster.runUntil("a reply", client::isOver);
+            TransactionClient client = setAll(cluster.nodes.get(i), i);
+            cluster.until(client::isOver);
             assertEquals(Outcome.DONE, client.outcome(), client.error());
             assertEquals("+OK\r\n+OK\r\n", client.reply());
-            cluster.runUntil("the end of all transactions", cluster::isSettled);
-            assertEquals(all(i), cluster.nodes().get(0).keys());
+            cluster.until(() -> isSettled(cluster));
+            assertEquals(all(i), keysOf(cluster.nodes.get(0)));
         }
-        TransactionClient lost = setAll(cluster, cluster.nodes().get(3), 5);
-        cluster.runUntil("a reply", lost::isOver);
+        TransactionClient lost = setAll(cluster.nodes.get(3), 5);
+        cluster.until(lost::isOver);
         assertEquals(Outcome.REFUSED, lost.outcome(), "this node leads no group");
     }
 
     @Test
     void aFaultEndsTheRequestAndFreesItsSlots() {
-        TransactionCluster cluster = new TransactionCluster(folder, 3, KEYS);
+        MemoryCluster cluster = MemoryCluster.sharded(folder, 3, KEYS);
         prepare(cluster);
-        TransactionClient client =
-                TransactionClient.sendFaulty(cluster, cluster.nodes().get(0), ALL);
-        cluster.runUntil("a reply", client::isOver);
+        TransactionClient client = TransactionClient.sendFaulty(cluster.nodes.get(0), ALL);
+        cluster.until(client::isOver);
         assertEquals(Outcome.REFUSED, client.outcome());
-        cluster.runUntil("the end of all transactions", cluster::isSettled);
+        cluster.until(() -> isSettled(cluster));
     }
 
     @Test
     void aRequestHearsOfEachNodeWithoutMemory() {
-        TransactionCluster cluster = new TransactionCluster(folder, 3, KEYS);
+        MemoryCluster cluster = MemoryCluster.sharded(folder, 3, KEYS);
         prepare(cluster);
-        TransactionClient first = setAll(cluster, cluster.nodes().get(0), 1);
-        cluster.runUntil("a reply", first::isOver);
+        TransactionClient first = setAll(cluster.nodes.get(0), 1);
+        cluster.until(first::isOver);
         assertFalse(first.sawFullNode());
-        cluster.nodes()
-                .get(2)
-                .process()
-                .databases
-                .memory()
-                .rules(new EvictionRules(1, EvictionPolicy.NOEVICTION, 5, 10, 10, 1));
-        TransactionClient second = setAll(cluster, cluster.nodes().get(0), 2);
-        cluster.runUntil("a reply", second::isOver);
+        cluster.nodes.get(2).databases.memory().rules(new EvictionRules(1, EvictionPolicy.NOEVICTION, 5, 10, 10, 1));
+        TransactionClient second = setAll(cluster.nodes.get(0), 2);
+        cluster.until(second::isOver);
         assertTrue(second.sawFullNode());
     }
 
     /**
      * Repeats a request again and again. Each time, the crash comes one step later, until the request ends before it.
      */
-    private void crashAtEveryStep(Consumer<TransactionCluster> crash) {
-        TransactionCluster cluster = new TransactionCluster(folder, 3, KEYS);
+    private void crashAtEveryStep(Consumer<MemoryCluster> crash) {
+        MemoryCluster cluster = MemoryCluster.sharded(folder, 3, KEYS);
         Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
         int applied = 0;
         boolean hasCrashed = true;
         for (int step = 1; hasCrashed; step++) {
             assertTrue(step < MAX_STEPS, "the request never ends");
             prepare(cluster);
-            Map<String, String> before = cluster.nodes().get(0).keys();
+            Map<String, String> before = keysOf(cluster.nodes.get(0));
             cluster.after(step, () -> crash.accept(cluster));
-            TransactionClient client = setAll(cluster, cluster.nodes().get(0), step);
+            TransactionClient client = setAll(cluster.nodes.get(0), step);
             cluster.run();
             hasCrashed = !cluster.cancelEvent();
-            cluster.runUntil("an outcome", client::isOver);
+            cluster.until(client::isOver);
             for (int i = 0; i < 40; i++) { // the others must go on alone
-                cluster.pass();
+                cluster.tick();
             }
             Outcome outcome = client.outcome();
             prepare(cluster);
-            Map<String, String> after = cluster.nodes().get(0).keys();
+            Map<String, String> after = keysOf(cluster.nodes.get(0));
             boolean isApplied = after.equals(all(step));
             assertTrue(isApplied || after.equals(before), "step " + step + ": " + before + " became " + after);
             assertTrue(outcome != Outcome.DONE || isApplied, "step " + step + ": a confirmed request is lost");
@@ -136,19 +157,19 @@ class SlotTransactionsTest {
 
     @Test
     void aCrashOfTheCoordinatorBetweenAnyTwoStepsLeavesAllOrNothing() {
-        crashAtEveryStep(cluster -> cluster.nodes().get(0).crash());
+        crashAtEveryStep(cluster -> cluster.nodes.get(0).crash());
     }
 
     @Test
     void aCrashOfAParticipantBetweenAnyTwoStepsLeavesAllOrNothing() {
-        crashAtEveryStep(cluster -> cluster.nodes().get(1).crash());
+        crashAtEveryStep(cluster -> cluster.nodes.get(1).crash());
     }
 
     @Test
     void aCrashOfAllNodesBetweenAnyTwoStepsLeavesAllOrNothing() {
         crashAtEveryStep(cluster -> {
-            cluster.nodes().forEach(Node::crash);
-            cluster.nodes().forEach(Node::start);
+            cluster.nodes.forEach(Node::crash);
+            cluster.nodes.forEach(Node::start);
         });
     }
 
@@ -157,21 +178,21 @@ class SlotTransactionsTest {
      */
     @Test
     void requestsForTheSameKeysWaitForOneAnother() {
-        TransactionCluster cluster = new TransactionCluster(folder, 3, KEYS);
+        MemoryCluster cluster = MemoryCluster.sharded(folder, 3, KEYS);
         prepare(cluster);
         List<TransactionClient> clients = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             List<String> keys = new ArrayList<>(ALL);
             Collections.rotate(keys, i / 3);
-            clients.add(TransactionClient.send(cluster, cluster.nodes().get(i % 3), keys, commands -> {
+            clients.add(TransactionClient.send(cluster.nodes.get(i % 3), keys, commands -> {
                 ALL.forEach(key -> commands.run("INCR", key));
                 return "";
             }));
         }
         cluster.run();
-        cluster.pass();
+        cluster.tick();
         clients.forEach(client -> assertEquals(Outcome.DONE, client.outcome(), client.error()));
-        cluster.runUntil("the end of all transactions", cluster::isSettled);
-        assertEquals(all(clients.size()), cluster.nodes().get(0).keys());
+        cluster.until(() -> isSettled(cluster));
+        assertEquals(all(clients.size()), keysOf(cluster.nodes.get(0)));
     }
 }

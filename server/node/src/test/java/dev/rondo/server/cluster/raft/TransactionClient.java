@@ -1,5 +1,9 @@
 package dev.rondo.server.cluster.raft;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.rondo.server.cluster.raft.data.MemoryCluster;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Node;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandStats;
@@ -17,7 +21,6 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -43,8 +46,8 @@ final class TransactionClient implements SlotTransactions.Work {
         String run(String... words);
     }
 
-    private final TransactionCluster cluster;
-    private final TransactionCluster.RunningNode process;
+    private final Node node;
+    private final int crashesBefore;
     private final List<String> keys;
     private final Function<Runner, String> body;
     private final boolean hasFault;
@@ -54,32 +57,26 @@ final class TransactionClient implements SlotTransactions.Work {
     private @Nullable String reply;
     private @Nullable String error;
 
-    private TransactionClient(
-            TransactionCluster cluster,
-            TransactionCluster.Node node,
-            List<String> keys,
-            Function<Runner, String> body,
-            boolean hasFault) {
+    private TransactionClient(Node node, List<String> keys, Function<Runner, String> body, boolean hasFault) {
         this.hasFault = hasFault;
-        this.cluster = cluster;
-        this.process = node.process();
+        this.node = node;
+        this.crashesBefore = node.crashes();
         this.keys = keys;
         this.body = body;
     }
 
     /** Sends a request to a node. */
-    static TransactionClient send(
-            TransactionCluster cluster, TransactionCluster.Node to, List<String> keys, Function<Runner, String> body) {
-        return new TransactionClient(cluster, to, keys, body, false).begin();
+    static TransactionClient send(Node to, List<String> keys, Function<Runner, String> body) {
+        return new TransactionClient(to, keys, body, false).begin();
     }
 
     /** Sends a request that fails instead of running. */
-    static TransactionClient sendFaulty(TransactionCluster cluster, TransactionCluster.Node to, List<String> keys) {
-        return new TransactionClient(cluster, to, keys, commands -> "", true).begin();
+    static TransactionClient sendFaulty(Node to, List<String> keys) {
+        return new TransactionClient(to, keys, commands -> "", true).begin();
     }
 
     private TransactionClient begin() {
-        process.transactions.begin(this);
+        requireNonNull(node.data.commits().transactionsForWatches()).begin(this);
         return this;
     }
 
@@ -90,7 +87,7 @@ final class TransactionClient implements SlotTransactions.Work {
 
     /** Whether the client has its reply, or will never get one. */
     boolean isOver() {
-        boolean hasCrashed = !process.node.isUp() || process.node.process() != process;
+        boolean hasCrashed = node.crashes() != crashesBefore;
         return hasCrashed || error != null || condition != null && condition.decide();
     }
 
@@ -103,7 +100,7 @@ final class TransactionClient implements SlotTransactions.Work {
     }
 
     String reply() {
-        return Objects.requireNonNull(reply);
+        return requireNonNull(reply);
     }
 
     @Nullable String error() {
@@ -121,7 +118,7 @@ final class TransactionClient implements SlotTransactions.Work {
         if (hasFault) {
             throw new IllegalStateException("a fault of the test");
         }
-        process.later(() -> {
+        node.executor().execute(() -> {
             SlotLocks locks = new SlotLocks();
             copies.slots().forEach(locks::add);
             locks.lock();
@@ -136,16 +133,16 @@ final class TransactionClient implements SlotTransactions.Work {
 
     private String execute(Keyspace copies, String... words) {
         byte[][] command = Stream.of(words).map(Ascii::bytes).toArray(byte[][]::new);
-        CommandSpec spec = Objects.requireNonNull(cluster.table.named(command));
+        CommandSpec spec = requireNonNull(MemoryCluster.TABLE.named(command));
         ReplyWriter to = new ReplyWriter();
         Call call = new Call(
-                process.databases,
+                node.databases,
                 (effects, nowMs) -> {},
-                new CommandStats(cluster.table.size()).newShard(),
+                new CommandStats(MemoryCluster.TABLE.size()).newShard(),
                 new SplittableRandom(1),
                 new KeyspaceEvents(new Broker(Relay.NONE)),
                 true);
-        call.begin(null, copies, to, 1_700_000_000_000L);
+        call.begin(null, copies, to, MemoryCluster.NOW_MS);
         call.locked(null, copies.slots().get(0));
         call.command(spec, command);
         spec.body().run(call);
@@ -155,10 +152,10 @@ final class TransactionClient implements SlotTransactions.Work {
     @Override
     public void ended(CommitLedger.@Nullable PendingCommits commits) {
         if (commits != null) {
-            process.ledger.adopt(commits);
+            node.ledger.adopt(commits);
         }
-        commitCount = process.ledger.size();
-        condition = process.ledger.take();
+        commitCount = node.ledger.size();
+        condition = node.ledger.take();
     }
 
     @Override

@@ -10,12 +10,12 @@ import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
+import dev.rondo.server.cluster.SimulatedCommands.State;
 import dev.rondo.server.cluster.SimulatedPlanner;
 import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitRules.WithoutReplicas;
-import dev.rondo.server.commit.ReplicaCondition;
-import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Random;
@@ -62,7 +62,7 @@ class OutdatedReplicaTest {
         publish(table(3, all).owners(SLOT, owners, ids(third, second)).build(), all);
         pass();
         bus.stop(third.id());
-        ReplicaCondition last = write(first, firstLedger, "last");
+        PendingCommit last = write(first, firstLedger, "last");
         bus.resume(first.id());
         assertEquals(State.WAITING, outcome(last));
         assertTrue(second.slotInventory().isOutdated(SLOT), "a handover ends the feeds of the other replicas");
@@ -277,7 +277,7 @@ class OutdatedReplicaTest {
     }
 
     private CommitLedger ledger(SimulatedNode node) {
-        return node.replication.replicaMode(rules).newLedger(() -> {});
+        return new CommitLedger(node.replication.replicaMode(rules));
     }
 
     private static List<Member> members(SimulatedNode... nodes) {
@@ -315,17 +315,17 @@ class OutdatedReplicaTest {
         publish(planner.plan(epoch, newest, reports, false, true), nodes);
     }
 
-    private static ReplicaCondition write(SimulatedNode node, CommitLedger ledger, String key) {
+    private static PendingCommit write(SimulatedNode node, CommitLedger ledger, String key) {
         byte[][] command = {Ascii.bytes("SET"), Ascii.bytes(key), Ascii.bytes("x")};
         return SimulatedCommands.commit(ledger, node.keyspace.slot(SLOT), NOW_MS, command);
     }
 
-    private static ReplicaCondition delete(SimulatedNode node, CommitLedger ledger, String key) {
+    private static PendingCommit delete(SimulatedNode node, CommitLedger ledger, String key) {
         byte[][] command = {Ascii.bytes("DEL"), Ascii.bytes(key)};
         return SimulatedCommands.commit(ledger, node.keyspace.slot(SLOT), NOW_MS, command);
     }
 
-    private State outcome(ReplicaCondition commit) {
+    private State outcome(PendingCommit commit) {
         return SimulatedCommands.outcome(commit, this::pass);
     }
 

@@ -1,5 +1,6 @@
 package dev.rondo.server.cluster.table;
 
+import static dev.rondo.server.cluster.SimulatedCommands.stateOf;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,12 +9,12 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
+import dev.rondo.server.cluster.SimulatedCommands.State;
 import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitRules;
-import dev.rondo.server.commit.ReplicaCondition;
-import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.primary.ReplicationProgress;
 import dev.rondo.server.resp.Ascii;
@@ -38,7 +39,7 @@ class ReplicaModeTest {
     private final SimulatedNode second = node(1);
     private final SimulatedNode third = node(2);
     private final List<SimulatedNode> all = List.of(first, second, third);
-    private final CommitLedger ledger = first.replication.replicaMode(rules).newLedger(() -> {});
+    private final CommitLedger ledger = new CommitLedger(first.replication.replicaMode(rules));
 
     private SimulatedNode node(int i) {
         return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
@@ -98,7 +99,7 @@ class ReplicaModeTest {
         }
     }
 
-    private ReplicaCondition write(String key) {
+    private PendingCommit write(String key) {
         Slot slot = first.keyspace.slot(SLOT);
         return SimulatedCommands.commit(ledger, slot, NOW_MS, Ascii.bytes("SET"), Ascii.bytes(key), Ascii.bytes("x"));
     }
@@ -111,18 +112,13 @@ class ReplicaModeTest {
     }
 
     /** Writes to a slot with two replicas. Only the second node receives the write. */
-    private ReplicaCondition writtenWhileTheThirdStandsStill() {
+    private PendingCommit writtenWhileTheThirdStandsStill() {
         firstWithFollowers(second, third);
         bus.stop(third.id());
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         settle();
         assertTrue(second.holds(SLOT, "a"));
         return commit;
-    }
-
-    private static State outcome(ReplicaCondition commit) {
-        commit.reconsider();
-        return commit.state(0);
     }
 
     /** Processes everything that is possible within some seconds. */
@@ -137,13 +133,13 @@ class ReplicaModeTest {
     @Test
     void aWriteIsConfirmedOnceItsReplicaHasIt() {
         firstWithFollowers(second);
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         ReplicationProgress wait = progress();
-        assertFalse(commit.decide());
+        assertFalse(commit.isDecided(false));
         settle();
         assertEquals(1, wait.replicas());
         assertTrue(second.holds(SLOT, "a"));
-        assertEquals(State.CONFIRMED, outcome(commit));
+        assertEquals(State.CONFIRMED, stateOf(commit));
     }
 
     @Test
@@ -161,25 +157,25 @@ class ReplicaModeTest {
 
     @Test
     void everyReplicaThatFollowsMustHaveIt() {
-        ReplicaCondition commit = writtenWhileTheThirdStandsStill();
-        assertEquals(State.WAITING, outcome(commit));
+        PendingCommit commit = writtenWhileTheThirdStandsStill();
+        assertEquals(State.WAITING, stateOf(commit));
         first.nextView = Set.of(first.member, second.member); // the third node is excluded
         first.hear();
-        assertEquals(State.WAITING, outcome(commit), "the other one is asked anew");
+        assertEquals(State.WAITING, stateOf(commit), "the other one is asked anew");
         settle();
-        assertEquals(State.CONFIRMED, outcome(commit));
+        assertEquals(State.CONFIRMED, stateOf(commit));
     }
 
     @Test
     void aReplicaThatHasGivenItsCopyUpSinceDoesNotDoForOneThatIsGone() {
-        ReplicaCondition commit = writtenWhileTheThirdStandsStill();
+        PendingCommit commit = writtenWhileTheThirdStandsStill();
         table(2, List.of(first, third), List.of(first, third), second); // the first node does not have this table yet
         assertFalse(isInSync(second));
         first.nextView = Set.of(first.member, second.member);
         first.hear();
-        assertEquals(State.WAITING, outcome(commit));
+        assertEquals(State.WAITING, stateOf(commit));
         settle();
-        assertEquals(State.WAITING, outcome(commit), "nobody has a copy any more");
+        assertEquals(State.WAITING, stateOf(commit), "nobody has a copy any more");
     }
 
     @Test
@@ -187,14 +183,20 @@ class ReplicaModeTest {
         firstWithFollowers(second);
         table(2, List.of(second, first), List.of(second, first), second); // the first node does not have this table yet
         assertTrue(second.keyspace.slot(SLOT).isPrimary());
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
+        PendingCommit undecided = write("b");
         ReplicationProgress wait = progress();
         settle();
         assertEquals(0, wait.replicas());
         assertFalse(second.holds(SLOT, "a"));
-        assertEquals(State.WAITING, outcome(commit));
+        assertEquals(State.WAITING, stateOf(commit));
         table(2, List.of(second, first), List.of(second, first), first);
-        assertEquals(State.LOST, outcome(commit));
+        assertEquals(State.LOST, stateOf(commit));
+        assertEquals(CommitMode.NOT_REPLICATED, undecided.error(List.of(undecided), false));
+        assertEquals(
+                CommitMode.LOST_TO_ANOTHER,
+                undecided.error(List.of(undecided, commit), false),
+                "a request tells of its lost write");
     }
 
     /** The primary must know this at once, not only after the slot's next write. */
@@ -218,11 +220,11 @@ class ReplicaModeTest {
         firstWithFollowers(second);
         second.nextView = Set.of(second.member, third.member); // the first node does not know this view yet
         second.hear();
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         settle();
         assertFalse(second.holds(SLOT, "a"));
         assertTrue(isInSync(second), "it can still take the slot over");
-        assertEquals(State.WAITING, outcome(commit));
+        assertEquals(State.WAITING, stateOf(commit));
     }
 
     @Test
@@ -230,39 +232,39 @@ class ReplicaModeTest {
         firstWithFollowers(second);
         second.nextView = Set.of(second.member, third.member);
         second.hear();
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         settle();
         second.nextView = Set.of(first.member, second.member, third.member);
         second.hear();
         settle();
         assertTrue(second.holds(SLOT, "a"));
-        assertEquals(State.WAITING, outcome(commit), "it is asked");
+        assertEquals(State.WAITING, stateOf(commit), "it is asked");
         settle();
-        assertEquals(State.CONFIRMED, outcome(commit));
+        assertEquals(State.CONFIRMED, stateOf(commit));
     }
 
     @Test
     void aWriteWaitsForAReplicaThatIsYetToCome() {
         firstWithFollowers();
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         settle();
-        assertEquals(State.WAITING, outcome(commit));
+        assertEquals(State.WAITING, stateOf(commit));
         table(2, List.of(first, third), List.of(first, third), first, second, third);
         settle();
         assertTrue(third.holds(SLOT, "a"));
-        assertEquals(State.WAITING, outcome(commit), "it is asked");
+        assertEquals(State.WAITING, stateOf(commit), "it is asked");
         settle();
-        assertEquals(State.CONFIRMED, outcome(commit));
+        assertEquals(State.CONFIRMED, stateOf(commit));
     }
 
     @Test
     void aWriteThatWasHandedOverWithItsSlotIsConfirmed() {
         firstWithFollowers(second);
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         table(2, List.of(first, second), List.of(second, first), first, second, third);
         settle();
         assertTrue(second.keyspace.slot(SLOT).isPrimary());
-        assertEquals(State.CONFIRMED, outcome(commit));
+        assertEquals(State.CONFIRMED, stateOf(commit));
     }
 
     @Test
@@ -271,16 +273,16 @@ class ReplicaModeTest {
         table(2, List.of(first, second), List.of(second, first), first); // about to hand over the slot
         second.nextView = Set.of(second.member, third.member); // the first node does not know this view yet
         second.hear();
-        ReplicaCondition commit = write("a");
+        PendingCommit commit = write("a");
         table(3, List.of(second), List.of(second), second);
         second.nextView = Set.of(first.member, second.member, third.member);
         second.hear();
         settle();
-        assertEquals(State.WAITING, outcome(commit), "it was not handed over");
+        assertEquals(State.WAITING, stateOf(commit), "it was not handed over");
 
         table(3, List.of(second), List.of(second), first);
         settle();
-        assertEquals(State.LOST, outcome(commit));
+        assertEquals(State.LOST, stateOf(commit));
         assertFalse(second.holds(SLOT, "a"), "and discarded");
     }
 
@@ -288,7 +290,7 @@ class ReplicaModeTest {
     void withoutReplicasAWriteGoesOnIfTheRulesSaySo() {
         rules.withoutReplicas = CommitRules.WithoutReplicas.CONTINUE;
         firstWithFollowers();
-        assertEquals(State.UNREPLICATED, outcome(write("a")));
+        assertEquals(State.UNCONFIRMED, stateOf(write("a")));
     }
 
     // ---- WAIT ----

@@ -120,7 +120,8 @@ public final class SimulatedNode {
                 () -> streamLimitBytes,
                 () -> table,
                 SimulatedCommands::keysOf,
-                (slot, version, nowMs, command) -> SimulatedCommands.run(slot, version, command),
+                (slot, version, nowMs, command) ->
+                        SimulatedCommands.run(slot, version, command) ? null : "ERR it fails",
                 new SlotEvents(),
                 new NoMessages());
         long bytesPerSecond = random.nextInt(3) == 0 ? 50_000 : 0;

@@ -10,12 +10,12 @@ import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.SimulatedCommands;
+import dev.rondo.server.cluster.SimulatedCommands.State;
 import dev.rondo.server.cluster.SimulatedPlanner;
 import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitRules;
-import dev.rondo.server.commit.ReplicaCondition;
-import dev.rondo.server.commit.ReplicaCondition.State;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
@@ -42,7 +42,7 @@ class StaleReportTest {
     private final SimulatedNode oldReplica = node(1);
     private final SimulatedNode newReplica = node(2);
     private final List<SimulatedNode> all = List.of(primary, oldReplica, newReplica);
-    private final CommitLedger ledger = primary.replication.replicaMode(rules).newLedger(() -> {});
+    private final CommitLedger ledger = new CommitLedger(primary.replication.replicaMode(rules));
 
     private SimulatedNode node(int i) {
         return new SimulatedNode(SimulatedMembers.member(i), bus, random, () -> nowNs);
@@ -62,8 +62,8 @@ class StaleReportTest {
     @Test
     void noConfirmedWriteIsLostIfOldReportsDropTheLastCompleteReplica() {
         List<SlotReport> oldReports = reportsAtTheEndOfTheMove();
-        ReplicaCondition during = breakStreamWithWrite("during");
-        ReplicaCondition after = write("after");
+        PendingCommit during = breakStreamWithWrite("during");
+        PendingCommit after = write("after");
         boolean isDuringConfirmed = outcome(during) == State.CONFIRMED;
         boolean isAfterConfirmed = outcome(after) == State.CONFIRMED;
 
@@ -80,8 +80,8 @@ class StaleReportTest {
     @Test
     void writesAreConfirmedWhenTheLostCopyIsCompleteAgain() {
         reportsAtTheEndOfTheMove();
-        ReplicaCondition during = breakStreamWithWrite("during");
-        ReplicaCondition after = write("after");
+        PendingCommit during = breakStreamWithWrite("during");
+        PendingCommit after = write("after");
         assertEquals(State.WAITING, outcome(during));
         assertEquals(State.WAITING, outcome(after));
         settle();
@@ -93,7 +93,7 @@ class StaleReportTest {
     @Test
     void writesDoNotWaitForALostCopyThatTheTableHasDropped() {
         reportsAtTheEndOfTheMove();
-        ReplicaCondition during = breakStreamWithWrite("during");
+        PendingCommit during = breakStreamWithWrite("during");
         publish(table(3).owners(SLOT, ids(primary, oldReplica)).build(), all);
         assertEquals(State.CONFIRMED, outcome(during));
     }
@@ -164,9 +164,9 @@ class StaleReportTest {
     }
 
     /** Loses a write on its way to the new replica. The replica notices this, but does not ask for a copy yet. */
-    private ReplicaCondition breakStreamWithWrite(String key) {
+    private PendingCommit breakStreamWithWrite(String key) {
         bus.cut(primary.id(), newReplica.id());
-        ReplicaCondition commit = write(key);
+        PendingCommit commit = write(key);
         pass();
         bus.heal(primary.id(), newReplica.id());
         pass();
@@ -186,12 +186,12 @@ class StaleReportTest {
         publish(planner.plan(4, newReplica.table, reports, false, true), survivors);
     }
 
-    private ReplicaCondition write(String key) {
+    private PendingCommit write(String key) {
         Slot slot = primary.keyspace.slot(SLOT);
         return SimulatedCommands.commit(ledger, slot, NOW_MS, Ascii.bytes("SET"), Ascii.bytes(key), Ascii.bytes("x"));
     }
 
-    private State outcome(ReplicaCondition commit) {
+    private State outcome(PendingCommit commit) {
         return SimulatedCommands.outcome(commit, this::pass);
     }
 

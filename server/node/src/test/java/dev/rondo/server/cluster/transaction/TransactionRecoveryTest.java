@@ -23,8 +23,10 @@ class TransactionRecoveryTest {
     private final Slot home = keyspace.slot(ID.home());
     private final Slot slot = keyspace.slot(RESERVATION.slot());
     private final List<Slot> changed = new ArrayList<>();
-    private final TransactionRecovery recovery =
-            new TransactionRecovery((target, version, nowMs, command) -> changed.add(target));
+    private final TransactionRecovery recovery = new TransactionRecovery((target, version, nowMs, command) -> {
+        changed.add(target);
+        return null;
+    });
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({

@@ -11,6 +11,7 @@ import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
@@ -18,11 +19,10 @@ import dev.rondo.server.persistence.snapshot.SnapshotWriter;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,73 +53,29 @@ class WaitingCommitsTest {
         }
 
         @Override
-        public CommitLedger newLedger(Runnable progress) {
-            return new Ledger();
+        public CommitPath path(Consumer<PendingCommit> pending) {
+            return (effects, nowMs) -> {
+                if (effects.command(0)[0][0] == 'W') {
+                    pending.accept(new Named(Ascii.string(effects.command(0)[1]), failed));
+                }
+            };
+        }
+    }
+
+    private record Named(String name, Set<String> failed) implements PendingCommit {
+        @Override
+        public boolean isDecided(boolean reconsiders) {
+            return true;
         }
 
-        private record Names(List<String> all) implements CommitLedger.PendingCommits {}
+        @Override
+        public boolean isConfirmed() {
+            return !failed.contains(name);
+        }
 
-        private final class Ledger implements CommitLedger {
-            private final List<String> names = new ArrayList<>();
-
-            @Override
-            public void commit(Effects effects, long nowMs) {
-                if (effects.command(0)[0][0] == 'W') {
-                    names.add(Ascii.string(effects.command(0)[1]));
-                }
-            }
-
-            @Override
-            public int size() {
-                return names.size();
-            }
-
-            @Override
-            public void truncate(int newSize) {
-                names.subList(newSize, names.size()).clear();
-            }
-
-            @Override
-            public PendingCommits handOver(int kept) {
-                Names pendingCommits = new Names(List.copyOf(names.subList(kept, names.size())));
-                truncate(kept);
-                return pendingCommits;
-            }
-
-            @Override
-            public void adopt(PendingCommits commits) {
-                names.addAll(((Names) commits).all);
-            }
-
-            @Override
-            public Condition take() {
-                List<String> taken = List.copyOf(names);
-                names.clear();
-                return new Condition() {
-                    @Override
-                    public boolean decide() {
-                        return true;
-                    }
-
-                    @Override
-                    public boolean reconsider() {
-                        return true;
-                    }
-
-                    @Override
-                    public boolean decideEach() {
-                        return true;
-                    }
-
-                    @Override
-                    public @Nullable String error(int first, int next, boolean withTls) {
-                        return taken.subList(first, next).stream()
-                                .filter(failed::contains)
-                                .findAny()
-                                .orElse(null);
-                    }
-                };
-            }
+        @Override
+        public String error(List<PendingCommit> request, boolean withTls) {
+            return name;
         }
     }
 
@@ -153,25 +109,26 @@ class WaitingCommitsTest {
             Aof log = log(appendOnly);
             boolean isOn = appendOnly.equals("yes");
             AofCommits commits = new AofCommits(log, replicas);
-            CommitLedger one = commits.newLedger(() -> {});
-            CommitLedger other = commits.newLedger(() -> {});
+            CommitLedger one = new CommitLedger(commits);
+            CommitLedger other = new CommitLedger(commits);
             replicas.failed.add("b");
             replicas.failed.add("e");
             commit(one, log, "SET", "x");
             commit(one, log, "WAIT", "a");
             int first = one.size();
-            assertEquals(isOn ? 2 : 1, first);
+            assertEquals(isOn ? 3 : 1, first);
             commit(one, log, "WAIT", "b");
             commit(one, log, "SET", "y");
             int second = one.size();
             commit(one, log, "WAIT", "c");
+            int third = one.size();
             commit(one, log, "WAIT", "forgotten");
-            one.truncate(second + 1);
+            one.truncate(third);
             commit(other, log, "WAIT", "d");
             int before = other.size();
             commit(one, log, "SET", "z");
             commit(one, log, "WAIT", "e");
-            other.adopt(one.handOver(second + 1));
+            other.adopt(one.handOver(third));
 
             Condition ofOne = one.take();
             while (!ofOne.decide()) {
@@ -179,14 +136,16 @@ class WaitingCommitsTest {
             }
             assertNull(ofOne.error(0, first));
             assertEquals("b", ofOne.error(first, second));
-            assertNull(ofOne.error(second, second + 1));
+            assertNull(ofOne.error(second, third));
             assertEquals(0, one.size());
+            int all = other.size();
+            assertEquals(before + (isOn ? 3 : 1), all);
             Condition ofOther = other.take();
-            while (!ofOther.decideEach()) {
+            while (!ofOther.reconsider()) {
                 Thread.sleep(1);
             }
             assertNull(ofOther.error(0, before));
-            assertEquals("e", ofOther.error(before, before + (isOn ? 2 : 1)));
+            assertEquals("e", ofOther.error(before, all));
             log.end();
         }
     }

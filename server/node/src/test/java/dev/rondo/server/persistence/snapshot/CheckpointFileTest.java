@@ -2,16 +2,24 @@ package dev.rondo.server.persistence.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.cluster.raft.data.GroupKeys;
+import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.SlotRange;
+import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.command.PrimaryAndReplica;
 import dev.rondo.server.command.RandomCommand;
+import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.StoredKey;
@@ -37,6 +45,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +53,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class CheckpointFileTest {
     private static final long NOW_MS = 1_700_000_000_000L;
+    private static final String OTHER = "{other50}";
+    private static final int GROUP = SlotGroups.of(KeySlot.of(Ascii.bytes(OTHER)));
 
     @TempDir
     Path folder;
@@ -55,21 +66,47 @@ class CheckpointFileTest {
         return Databases.sharded(NodeRuntime.system(), 1, BuiltIns.TYPES);
     }
 
+    /** Two slots of one group. */
     private static List<Slot> slots(Databases of) {
-        return Stream.of("{t}", "{other}")
+        return Stream.of("{t}", OTHER)
                 .map(key -> of.get(0).slotOf(Ascii.bytes(key)))
                 .toList();
     }
 
+    private static GroupState stateOf(Databases of) {
+        GroupKeys keys =
+                new SlotRange(of, GROUP, () -> fail("no record comes"), (slot, version, nowMs, effect) -> null);
+        return new GroupState(keys, state -> {}, () -> fail("no record comes"), new Quarantine(of));
+    }
+
     private static Databases load(Path file) throws IOException {
+        return load(file, NOW_MS);
+    }
+
+    private static Databases load(Path file, long nowMs) throws IOException {
         Databases loaded = empty();
-        SlotsFile.read(file, loaded, slots(loaded), NOW_MS);
+        stateOf(loaded).recover(file, List.of(), nowMs);
         return loaded;
     }
 
     private Path write() throws IOException {
+        return write(databases);
+    }
+
+    /** Returns null if a checkpoint can't be taken now. */
+    private @Nullable Path write(Databases saved) throws IOException {
+        GroupKeys keys = stateOf(saved).keys();
+        Map<String, byte[]> metadata = new TreeMap<>();
         Path file = folder.resolve("slots");
-        assertTrue(SlotsFile.write(slots(databases), file));
+        try (CheckpointFile taken = CheckpointFile.take(saved, keys.firstSlot(), keys.endSlot(), true, () -> {
+            metadata.putAll(keys.metadata());
+            return true;
+        })) {
+            if (taken == null) {
+                return null;
+            }
+            taken.write(file, metadata);
+        }
         return file;
     }
 
@@ -101,10 +138,8 @@ class CheckpointFileTest {
             nodes.runAll("SET {t}short 1 PX 1; SET {t}long 1 PX 100000");
             List<Slot> saved = slots(nodes.primary);
             saved.get(0).reset(1000 + seed, saved.get(0).position().lastVersion());
-            set(saved.get(1), "{other}" + seed, Ascii.bytes("value"));
-            Path file = folder.resolve("slots");
-            assertTrue(SlotsFile.write(saved, file));
-            Databases loaded = load(file);
+            set(saved.get(1), OTHER + seed, Ascii.bytes("value"));
+            Databases loaded = load(write(nodes.primary));
             assertEquals(PrimaryAndReplica.keys(nodes.primary), PrimaryAndReplica.keys(loaded));
             assertEquals(seed + 1, slots(loaded).get(1).size());
             for (int i = 0; i < saved.size(); i++) {
@@ -125,8 +160,9 @@ class CheckpointFileTest {
             set(slot, stored(i % 3, "{t}" + i / 3), (long) i);
         }
         Map<String, String> before = PrimaryAndReplica.keys(databases);
+        KeyspaceSnapshot snapshot =
+                KeyspaceSnapshot.ofRange(databases, slot.index(), slot.index() + 1, true, () -> true);
         slot.lock();
-        KeyspaceSnapshot snapshot = KeyspaceSnapshot.ofLocked(List.of(slot));
         set(slot, stored(2, "{t}0"), -1L);
         SelectiveRemoval.flush(slot, 1, 1, true);
         set(slot, stored(1, "{t}0"), -1L);
@@ -144,7 +180,7 @@ class CheckpointFileTest {
         }
 
         Databases loaded = empty();
-        SlotsFile.read(file, loaded, List.of(), NOW_MS);
+        CheckpointFile.read(file, loaded, NOW_MS);
         assertEquals(before, PrimaryAndReplica.keys(loaded));
     }
 
@@ -156,11 +192,7 @@ class CheckpointFileTest {
     void aFastClockDropsNothingFromAFile() throws IOException {
         PrimaryAndReplica nodes = new PrimaryAndReplica();
         nodes.runAll("SET {t}k 1 EX 60; HSET {t}h f v; HEXPIRE {t}h 60 FIELDS 1 f");
-        Path file = folder.resolve("slots");
-        assertTrue(SlotsFile.write(slots(nodes.primary), file));
-        Databases loaded = new Databases(NodeRuntime.system(), 1, Slot.Role.ABSENT, BuiltIns.TYPES);
-
-        SlotsFile.read(file, loaded, slots(loaded), nodes.nowMs + 3_600_000);
+        Databases loaded = load(write(nodes.primary), nodes.nowMs + 3_600_000);
 
         assertEquals(2, slots(loaded).get(0).size());
         assertEquals(PrimaryAndReplica.keys(nodes.primary), PrimaryAndReplica.keys(loaded));
@@ -202,13 +234,11 @@ class CheckpointFileTest {
         slot.become(Slot.Role.PRIMARY, true);
         script.keep(slot);
         slot.unlock();
-        Path file = folder.resolve("slots");
-        assertFalse(SlotsFile.write(slots(databases), file));
-        assertFalse(Files.exists(file));
+        assertNull(write());
         slot.lock();
         slot.release(script);
         slot.unlock();
-        assertTrue(SlotsFile.write(slots(databases), file));
+        assertNotNull(write());
     }
 
     // ---- slots that change ----
@@ -223,7 +253,7 @@ class CheckpointFileTest {
     void aFileShowsOneMoment() throws Exception {
         Slot large = slots(databases).get(1);
         for (int i = 0; i < 1000; i++) {
-            set(large, "{other}" + i, new byte[50]);
+            set(large, OTHER + i, new byte[50]);
         }
         long filled = large.position().sequence();
         AtomicBoolean isOver = new AtomicBoolean();
@@ -231,7 +261,7 @@ class CheckpointFileTest {
         Thread writer = new Thread(() -> {
             for (long i = 1; !isOver.get(); i++) {
                 set(slot, "{t}count", i);
-                set(large, "{other}count", i);
+                set(large, OTHER + "count", i);
                 begun.countDown();
             }
         });
@@ -241,7 +271,7 @@ class CheckpointFileTest {
             for (int i = 0; i < 10; i++) {
                 List<Slot> loaded = slots(load(write()));
                 long first = count(loaded.get(0), "{t}count");
-                long second = count(loaded.get(1), "{other}count");
+                long second = count(loaded.get(1), OTHER + "count");
                 assertEquals(loaded.get(0).position().sequence(), first);
                 assertEquals(loaded.get(1).position().sequence() - filled, second);
                 assertTrue(first == second || first == second + 1, first + " and " + second);
@@ -308,8 +338,8 @@ class CheckpointFileTest {
         List<Slot> inOrder = slots(databases).stream()
                 .sorted(Comparator.comparingInt(Slot::index))
                 .toList();
-        String first = inOrder.get(0) == slot ? "{t}" : "{other}";
-        String last = inOrder.get(0) == slot ? "{other}" : "{t}";
+        String first = inOrder.get(0) == slot ? "{t}" : OTHER;
+        String last = inOrder.get(0) == slot ? OTHER : "{t}";
         set(inOrder.get(0), first, 1L);
         for (int i = 0; i < 100; i++) {
             set(inOrder.get(1), last + i, 1L);
@@ -354,9 +384,8 @@ class CheckpointFileTest {
 
     @Test
     void aFileOfOtherSlotsIsRefused() throws IOException {
-        Path file = folder.resolve("slots");
-        SlotsFile.write(List.of(slot), file);
+        Path file = write(take());
         String message = assertThrows(IOException.class, () -> load(file)).getMessage();
-        assertEquals(file + " has 1 slots instead of 2", message);
+        assertEquals("the checkpoint has 0 slots instead of 256", message);
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The Raft groups of a sharded cluster, as its clients see them. */
-final class RaftGroups {
+public final class RaftGroups {
 
     /** One key of each group. */
     static final List<String> KEYS = List.copyOf(IntStream.range(0, 1000)
@@ -49,7 +49,7 @@ final class RaftGroups {
     }
 
     /** Waits until each node that runs leads its share, so that no leader changes any more. */
-    static void awaitBalance(Cluster cluster) {
+    public static void awaitBalance(Cluster cluster) {
         List<Machine> nodes = cluster.others();
         double share = (double) SlotGroups.GROUPS / nodes.size();
         cluster.eventually(() -> {

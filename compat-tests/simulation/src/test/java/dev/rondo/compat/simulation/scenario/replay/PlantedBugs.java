@@ -50,6 +50,9 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
     /** Lua without quotation marks. A plain loop would stop the simulation, because it takes no virtual time. */
     public static final String ENDLESS_LOOP = "while true do redis.call('bug.compute') for i = 1, 5000 do end end";
 
+    /** A sum that can be saved, but not loaded. */
+    static final long UNLOADABLE = 666;
+
     private static final ValueCodec<Sum> CODEC = new ModuleCodec<>(new ModuleId("buggy-sum", 1), Sum::save, Sum::load);
 
     /** The value of a key. */
@@ -86,6 +89,9 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
         private static Sum load(ModuleReader in) throws RdbFormatException {
             Sum sum = new Sum();
             sum.total = in.readLong();
+            if (sum.total == UNLOADABLE) {
+                crash();
+            }
             return sum;
         }
     }

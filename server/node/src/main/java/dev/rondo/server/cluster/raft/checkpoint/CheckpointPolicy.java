@@ -49,7 +49,7 @@ public final class CheckpointPolicy {
     private static final int TIMES_WHEN_FULL = 8;
 
     /** A restart may need this part of the heap for data that was deleted since the last checkpoints. */
-    private static final int DELETED_HEAP_FRACTION = 16;
+    static final int DELETED_HEAP_FRACTION = 16;
 
     private static final GroupStore.Size EMPTY = new GroupStore.Size(0, 0);
 

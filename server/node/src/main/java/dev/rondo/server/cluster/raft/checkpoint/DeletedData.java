@@ -6,7 +6,7 @@ import java.util.function.IntToLongFunction;
 
 /**
  * Tracks how much data each group has lost since its last checkpoint. A restart brings that data back until the log is
- * replayed. All groups do so at the same time, so they could need more memory than the node ever had.  A single group
+ * replayed. All groups do so at the same time, so they could need more memory than the node ever had. A single group
  * can't, because it only passes through states that it has had. Thread-safe.
  */
 final class DeletedData {

@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class Backlog {
     /** The most that may wait for a majority, in all groups together. */
-    private static final long MAX_WAITING_BYTES = 64L << 20;
+    static final long MAX_WAITING_BYTES = 64L << 20;
 
     private final List<GroupLog> logs;
     private final ServedGroups served;

@@ -4,151 +4,139 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.raft.core.RaftGroup;
-import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.cluster.raft.data.MemoryCluster;
 import dev.rondo.server.command.IdleScript;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Map;
 import java.util.Queue;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** A node with three groups of a sharded cluster. */
 class CheckpointPolicyTest {
-    private static final int MEGABYTE = 1 << 20;
-    private static final RaftLogBudget BUDGET = new RaftLogBudget(MEGABYTE);
+    private static final int KILOBYTE = 1 << 10;
+    private static final int LIMIT_BYTES = 64 * KILOBYTE;
+    /** In the order of their groups. */
+    private static final String FIRST = "b";
 
-    @TempDir
-    Path folder;
+    private static final String SECOND = "c";
+    private static final String KEY = "{t}";
+    private static final int GROUP = MemoryCluster.groupOf(KEY);
+    private static final Duration PAUSE = Duration.ofSeconds(5);
 
     private MemoryCluster cluster;
     private MemoryCluster.Node node;
+    private CheckpointPolicy policy;
 
     @BeforeEach
-    void start() throws IOException {
-        cluster = new MemoryCluster(folder, 1);
-        node = cluster.leader();
+    void start(@TempDir Path folder) {
+        cluster = MemoryCluster.sharded(folder, 1, KEY, FIRST, SECOND);
+        node = cluster.primary();
+        cluster.checkpointLogBytes = LIMIT_BYTES;
+        node.crash();
+        node.start();
+        Stream.of(KEY, FIRST, SECOND).forEach(key -> cluster.lead(key, node));
+        policy = node.data.checkpoints();
     }
 
-    /** Makes the log of the group larger than twice the budget. */
-    private void fill() {
-        node.run("SET", "{t}a", "x".repeat(3 * MEGABYTE));
+    /** Lets the log of a key's group grow, but not its data. */
+    private void pad(String key, int bytes) {
+        node.run(0, "SET " + key + " " + "x".repeat(bytes));
+        node.run(0, "DEL " + key);
         cluster.run();
     }
 
-    private boolean isCut() {
-        return node.ask(RaftGroup::logBytes) < MEGABYTE;
+    /** Makes the log so long that writes are refused unless its checkpoint succeeds. */
+    private void fill() {
+        pad(KEY, 9 * LIMIT_BYTES);
+    }
+
+    private boolean isCut(String key) {
+        return node.storedLogBytes(MemoryCluster.groupOf(key)) < KILOBYTE / 2;
+    }
+
+    private boolean refusesWrites(String key) {
+        return node.data.commits().writeRefusal(node.databases.get(0).slotOf(Ascii.bytes(key))) != null;
+    }
+
+    // ---- when checkpoints are due ----
+
+    @Test
+    void aShortLogGetsACheckpointOnlyIfAllLogsTogetherAreTooLong() {
+        pad(KEY, LIMIT_BYTES / 4);
+        pad(FIRST, LIMIT_BYTES / 2);
+        pad(SECOND, KILOBYTE / 2);
+        cluster.tick();
+        assertEquals(0, policy.written());
+        pad(FIRST, LIMIT_BYTES / 4);
+        cluster.tick();
+        assertTrue(isCut(KEY));
+        assertTrue(isCut(FIRST));
+        assertFalse(isCut(SECOND), "it has less than an equal part");
     }
 
     @Test
-    void theMemoryAccountLearnsTheSizeOfTheLogs() {
-        fill();
-        node.tick(node.checkpointer(RaftLogBudget.ofHeap(NodeRuntime.system()), Runnable::run));
-        assertTrue(node.databases.memory().usage().logBytes() > 3 * MEGABYTE);
-    }
-
-    @Test
-    void aRestartNeedNotBringBackMuchDeletedData() {
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, Runnable::run);
-        for (String[] command : new String[][] {{"SETRANGE", "{t}a", "3000000", "x"}, {"DEL", "{t}a"}}) {
-            node.run(command);
-            cluster.run();
-            node.tick(checkpointer);
-            Path latest =
-                    node.checkpoints.file(MemoryCluster.GROUP, node.ask(raft -> raft.snapshotAt(raft.commitIndex())));
-            assertEquals(command[0].equals("DEL"), Files.exists(latest));
-        }
-    }
-
-    @Test
-    void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, Runnable::run);
-        fill();
-        Path obstacle =
-                node.checkpoints.file(MemoryCluster.GROUP, node.ask(raft -> raft.snapshotAt(raft.commitIndex())));
-        Files.createDirectory(obstacle);
-        node.tick(checkpointer);
-        assertFalse(Files.exists(node.checkpoints.temporary(MemoryCluster.GROUP, "own")));
-        Files.delete(obstacle);
-        node.tick(checkpointer);
-        assertFalse(isCut());
-        assertTrue(checkpointer.isDiskFailing());
-        cluster.pass(Duration.ofSeconds(5));
-        node.tick(checkpointer);
-        assertTrue(isCut());
-        assertEquals(1, checkpointer.failures());
-        assertFalse(checkpointer.isDiskFailing());
+    void aGroupWithMuchDataGetsItsCheckpointLater() {
+        node.run(0, "SETRANGE {t}large " + 4 * LIMIT_BYTES + " x");
+        pad(KEY, 3 * LIMIT_BYTES);
+        pad(FIRST, KILOBYTE);
+        cluster.tick();
+        assertFalse(isCut(KEY));
+        assertTrue(isCut(FIRST));
+        pad(KEY, 2 * LIMIT_BYTES);
+        cluster.tick();
+        assertTrue(isCut(KEY));
     }
 
     @Test
     void theLogIsKeptForAVoterThatIsAway() {
-        CheckpointPolicy checkpointer = node.checkpointer(new RaftLogBudget(64 * MEGABYTE), Runnable::run);
-        for (int i = 0; i < 3; i++) {
-            fill();
+        node.awaitsVoter = true;
+        pad(KEY, 3 * LIMIT_BYTES);
+        cluster.tick();
+        assertFalse(isCut(KEY));
+        node.awaitsVoter = false;
+        cluster.tick();
+        assertTrue(isCut(KEY));
+    }
+
+    @Test
+    void aVoterThatIsAwayDoesNotLetTheLogGrowWithoutALimit() {
+        node.awaitsVoter = true;
+        pad(KEY, 4 * LIMIT_BYTES);
+        cluster.tick();
+        assertTrue(isCut(KEY));
+    }
+
+    @Test
+    void aRestartNeedNotBringBackMuchDeletedData() {
+        int pieces = 8;
+        long bytes = Runtime.getRuntime().maxMemory() / CheckpointPolicy.DELETED_HEAP_FRACTION / (pieces - 1);
+        for (int i = 0; i < pieces; i++) {
+            node.run(0, "SETRANGE {t}" + i + " " + bytes + " x");
         }
-        node.isVoterAway = true;
-        node.tick(checkpointer);
-        assertFalse(isCut());
-        node.isVoterAway = false;
-        node.tick(checkpointer);
-        assertTrue(isCut());
+        cluster.tick();
+        assertEquals(0, policy.written());
+        node.run(0, "FLUSHALL");
+        cluster.tick();
+        assertEquals(1, policy.written());
     }
 
-    @Test
-    void aCheckpointThatGetsNoThreadIsCountedAndRepeatedAfterAPause() {
-        AtomicBoolean hasThreads = new AtomicBoolean();
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, task -> {
-            if (!hasThreads.get()) {
-                throw new OutOfMemoryError("unable to create native thread");
-            }
-            task.run();
-        });
-        fill();
-        node.tick(checkpointer);
-        node.tick(checkpointer);
-        assertEquals(1, checkpointer.failures());
-        assertTrue(refusesWrites());
-        hasThreads.set(true);
-        cluster.pass(Duration.ofSeconds(5));
-        node.tick(checkpointer);
-        assertTrue(isCut());
-        assertFalse(refusesWrites());
-    }
+    // ---- waiting for a turn ----
 
-    @Test
-    void leavingTheGroupBeforeTheTurnOfItsCheckpointIsNoFailure() {
+    /** Begins the checkpoints of all groups. That of {@link #KEY} waits for the two others. */
+    private Queue<Runnable> beginAll() {
         Queue<Runnable> writer = new ArrayDeque<>();
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, writer::add);
-        for (int group = 0; group < 2; group++) { // these come first
-            node.found(group);
-            node.pad(group, MEGABYTE);
-        }
-        fill();
-        node.tick(checkpointer);
-        node.leave();
-        runAll(writer);
-        assertEquals(0, checkpointer.failures());
-    }
-
-    @Test
-    void leavingTheGroupBeforeItsCheckpointCountsIsNoFailure() {
-        Queue<Runnable> writer = new ArrayDeque<>();
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, writer::add);
-        fill();
-        node.tick(checkpointer);
-        writer.remove().run();
-        node.leave();
-        cluster.run();
-        assertEquals(0, checkpointer.failures());
+        node.loader = writer::add;
+        Stream.of(KEY, FIRST, SECOND).forEach(key -> pad(key, LIMIT_BYTES));
+        cluster.tick();
+        assertEquals(2, writer.size());
+        return writer;
     }
 
     private void runAll(Queue<Runnable> writer) {
@@ -160,79 +148,124 @@ class CheckpointPolicyTest {
 
     @Test
     void aCheckpointAlsoCutsWhatWasWrittenWhileItWaited() {
-        for (int group = 0; group < 2; group++) { // these come first
-            node.found(group);
-            node.pad(group, MEGABYTE);
-        }
-        fill();
-        Queue<Runnable> writer = new ArrayDeque<>();
-        node.tick(node.checkpointer(BUDGET, writer::add));
+        Queue<Runnable> writer = beginAll();
         fill();
         runAll(writer);
-        assertTrue(isCut());
+        assertTrue(isCut(KEY));
     }
 
     @Test
-    void aGroupWithALargeCheckpointGetsTheNextOneLater() {
-        CheckpointPolicy checkpointer = node.checkpointer(new RaftLogBudget(1024L * MEGABYTE), Runnable::run);
-        String noise = new Random(1) // LZF can't compress it
-                .ints(MEGABYTE, '0', 'z')
-                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                .toString();
-        for (int i = 0; i < 24; i++) {
-            node.run("SET", "{t}" + i, noise);
-        }
-        cluster.run();
-        node.tick(checkpointer);
-        assertTrue(isCut());
-        node.pad(MemoryCluster.GROUP, 10 * MEGABYTE);
-        node.tick(checkpointer);
-        assertFalse(isCut());
-        node.pad(MemoryCluster.GROUP, 3 * MEGABYTE);
-        node.tick(checkpointer);
-        assertTrue(isCut());
+    void leavingTheGroupBeforeTheTurnOfItsCheckpointIsNoFailure() {
+        Queue<Runnable> writer = beginAll();
+        node.leave(GROUP);
+        runAll(writer);
+        assertEquals(0, policy.failures());
     }
 
-    private boolean refusesWrites() {
-        return node.commits.writeRefusal(node.databases.get(0).slot(SlotGroups.first(MemoryCluster.GROUP))) != null;
-    }
-
-    /** A lack of memory is the likely cause. A closed file system throws an unchecked exception too. */
     @Test
-    void aCheckpointThatFailsWithoutAnIoErrorCountsAsFailed() throws IOException {
-        CheckpointFolder closed;
-        try (FileSystem zip = FileSystems.newFileSystem(folder.resolve("closed.zip"), Map.of("create", "true"))) {
-            closed = new CheckpointFolder(Files.createDirectory(zip.getPath("checkpoints")));
-        }
-        CheckpointPolicy checkpointer = node.checkpointer(closed, BUDGET, Runnable::run);
+    void leavingTheGroupBeforeItsCheckpointCountsIsNoFailure() {
+        Queue<Runnable> writer = new ArrayDeque<>();
+        node.loader = writer::add;
         fill();
-        node.tick(checkpointer);
-        node.tick(checkpointer);
-        assertTrue(refusesWrites());
+        cluster.tick();
+        writer.remove().run();
+        node.leave(GROUP);
+        cluster.run();
+        assertEquals(0, policy.failures());
+    }
+
+    // ---- failures ----
+
+    @Test
+    void aFailedCheckpointLeavesNoFileAndIsRepeatedAfterAPause() throws IOException {
+        fill();
+        Path obstacle = node.checkpoints.file(GROUP, node.ask(GROUP, raft -> raft.snapshotAt(raft.commitIndex())));
+        Files.createDirectory(obstacle);
+        cluster.tick();
+        assertFalse(Files.exists(node.checkpoints.temporary(GROUP, "own")));
+        Files.delete(obstacle);
+        cluster.tick();
+        assertFalse(isCut(KEY));
+        assertTrue(policy.isDiskFailing());
+        cluster.pass(PAUSE);
+        assertTrue(isCut(KEY));
+        assertEquals(1, policy.failures());
+        assertFalse(policy.isDiskFailing());
+    }
+
+    private void takeThreadsAway() {
+        node.loader = task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        };
+    }
+
+    @Test
+    void aCheckpointThatGetsNoThreadIsCountedAndRepeatedAfterAPause() {
+        takeThreadsAway();
+        fill();
+        cluster.tick();
+        cluster.tick();
+        assertEquals(1, policy.failures());
+        assertTrue(refusesWrites(KEY));
+        node.loader = null;
+        cluster.pass(PAUSE);
+        cluster.tick();
+        assertTrue(isCut(KEY));
+        assertFalse(refusesWrites(KEY));
+    }
+
+    @Test
+    void onlyALogThatIsFarTooLongRefusesWritesWhileCheckpointsFail() {
+        takeThreadsAway();
+        pad(KEY, 7 * LIMIT_BYTES);
+        pad(FIRST, 2 * KILOBYTE);
+        cluster.tick();
+        cluster.tick();
+        assertEquals(2, policy.failures());
+        assertFalse(refusesWrites(KEY));
+        pad(KEY, LIMIT_BYTES);
+        cluster.tick();
+        assertTrue(refusesWrites(KEY));
+        assertFalse(refusesWrites(FIRST));
+    }
+
+    @Test
+    void aSlowCheckpointRefusesNoWrites() {
+        node.loader = neverRun -> {};
+        fill();
+        cluster.tick();
+        cluster.pass(PAUSE);
+        assertFalse(refusesWrites(KEY));
     }
 
     @Test
     void writesAreRefusedWhileAScriptPreventsTheCheckpointOfALargeLog() {
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, Runnable::run);
         fill();
         IdleScript script = new IdleScript();
         node.commands.begin(script, 1, "SET", "{t}b", "1");
-        node.tick(checkpointer);
-        node.tick(checkpointer);
-        assertTrue(refusesWrites());
+        cluster.tick();
+        cluster.tick();
+        assertTrue(refusesWrites(KEY));
         node.commands.end(script);
-        node.tick(checkpointer);
-        assertFalse(refusesWrites());
+        cluster.tick();
+        cluster.tick();
+        assertFalse(refusesWrites(KEY));
     }
 
+    /** A lack of memory is the likely cause. */
     @Test
-    void writesAreRefusedOnlyIfTheCheckpointOfALargeLogTakesLong() {
-        CheckpointPolicy checkpointer = node.checkpointer(BUDGET, neverRun -> {});
+    void aCheckpointThatFailsWithoutAnIoErrorCountsAsFailed() {
+        CheckpointWriter writer = new CheckpointWriter(
+                node.checkpoints,
+                (checkpoint, file) -> {
+                    throw new OutOfMemoryError("as the test wants");
+                },
+                Runnable::run,
+                () -> 0);
         fill();
-        node.tick(checkpointer);
-        assertFalse(refusesWrites());
-        cluster.pass(Duration.ofSeconds(3));
-        node.tick(checkpointer);
-        assertTrue(refusesWrites());
+        writer.tick(node.raft, GROUP, true);
+        cluster.run();
+        assertTrue(writer.hasFailed(GROUP));
+        assertFalse(writer.isDiskFailing());
     }
 }

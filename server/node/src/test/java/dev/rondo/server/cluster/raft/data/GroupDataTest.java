@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.UnexplainedRepairs;
-import dev.rondo.server.cluster.raft.data.MemoryGroup.Node;
-import dev.rondo.server.cluster.raft.data.MemoryGroup.Reply;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Node;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Reply;
 import dev.rondo.server.commit.WriteProgress;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.resp.Ascii;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,15 +24,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class GroupDataTest {
     @TempDir
     Path folder;
 
-    private MemoryGroup group;
+    private MemoryCluster group;
 
-    private Node start(String mode) throws IOException {
-        group = new MemoryGroup(folder, mode);
+    private Node start(String mode) {
+        return start(Form.REPLICATED, mode);
+    }
+
+    private Node start(Form form, String mode) {
+        group = MemoryCluster.of(folder, form, mode);
         group.primary().run(0, "RPUSH queue a b c");
         group.heal();
         return group.primary();
@@ -40,7 +45,7 @@ class GroupDataTest {
 
     @ParameterizedTest
     @CsvSource({"async, false, false", "replica, true, false", "raft, true, true"})
-    void theModeSaysWhichRepliesNeedAQuorum(String mode, boolean writeWaits, boolean readWaits) throws IOException {
+    void theModeSaysWhichRepliesNeedAQuorum(String mode, boolean writeWaits, boolean readWaits) {
         Node primary = start(mode);
         Reply confirmed = primary.run(0, "LLEN queue");
         group.until(confirmed::mayLeave);
@@ -54,12 +59,12 @@ class GroupDataTest {
 
         group.until(() -> write.mayLeave() && read.mayLeave());
         assertEquals(writeWaits ? RaftCommits.UNKNOWN_OUTCOME : null, write.error());
-        assertEquals(readWaits ? ReplicatedCommits.UNCONFIRMED_READ : null, read.error());
+        assertEquals(readWaits ? RaftCommits.UNCONFIRMED_READ : null, read.error());
     }
 
     @ParameterizedTest
     @CsvSource({"async, false", "replica, true", "raft, true"})
-    void aWriteThatChangesNothingWaitsLikeOtherWrites(String mode, boolean waits) throws IOException {
+    void aWriteThatChangesNothingWaitsLikeOtherWrites(String mode, boolean waits) {
         Node primary = start(mode);
         Reply confirmed = primary.run(0, "SETNX queue x");
         group.until(confirmed::mayLeave);
@@ -72,13 +77,14 @@ class GroupDataTest {
 
         for (Reply reply : List.of(stale, repeated)) {
             group.until(reply::mayLeave);
-            assertEquals(waits ? ReplicatedCommits.UNCONFIRMED_READ : null, reply.error());
+            assertEquals(waits ? RaftCommits.UNCONFIRMED_READ : null, reply.error());
         }
     }
 
-    @Test
-    void aDeposedPrimaryRollsBackWithoutLoadingItsKeysAgain() throws IOException {
-        Node old = start("async");
+    @ParameterizedTest
+    @CsvSource({"REPLICATED, async", "SHARDED, raft"})
+    void aDeposedPrimaryRollsBackWithoutLoadingItsKeysAgain(Form form, String mode) {
+        Node old = start(form, mode);
         old.wantsCheckpoint = true;
         group.until(() -> !old.wantsCheckpoint);
         old.isCutOff = true;
@@ -90,43 +96,52 @@ class GroupDataTest {
         Node next = group.primary();
         next.run(0, "LMOVE queue taken LEFT LEFT");
         next.run(0, "MOVE taken 1");
-        next.run(0, "SWAPDB 0 1");
+        if (form == Form.REPLICATED) {
+            next.run(0, "SWAPDB 0 1");
+        }
         group.heal();
-
-        assertEquals(Set.of("0:taken", "1:queue"), old.contents().keySet());
-        assertEquals(5001, old.machine().droppedRecords());
-        assertEquals(1, old.machine().loads());
+        assertEquals(
+                form == Form.REPLICATED ? Set.of("0:taken", "1:queue") : Set.of("1:taken", "0:queue"),
+                old.contents().keySet());
+        assertEquals(5001, old.info("raft_writes_rolled_back"));
+        assertEquals(1, old.loads());
     }
 
     @ParameterizedTest
-    @CsvSource({"FLUSHALL, 2", "APPEND large x, 1"})
-    void aLostFlushNeedsTheCheckpointAndALargeKeyDoesNot(String lost, int loads) throws IOException {
-        Node old = start("async");
-        old.run(0, "SETRANGE large " + (lost.equals("FLUSHALL") ? 0 : 17 << 20) + " x");
+    @CsvSource({
+        "REPLICATED, async, FLUSHALL, 2",
+        "REPLICATED, async, APPEND large x, 1",
+        "SHARDED, raft, FLUSHALL, 2",
+        "SHARDED, raft, FLUSHDB, 2",
+        "SHARDED, raft, APPEND large x, 1"
+    })
+    void aLostFlushNeedsTheCheckpointAndALargeKeyDoesNot(Form form, String mode, String lost, int loads) {
+        Node old = start(form, mode);
+        old.run(0, "SETRANGE large " + (lost.startsWith("FLUSH") ? 0 : 17 << 20) + " x");
         group.heal();
         old.isCutOff = true;
         old.run(0, lost);
         group.primary().run(0, "DEL queue");
 
         group.heal();
-        assertEquals(loads, old.machine().loads());
+        assertEquals(loads, old.loads());
     }
 
     @Test
-    void aWriteThatEndsAfterItsTermIsRefusedAndRolledBack() throws IOException {
+    void aWriteThatEndsAfterItsTermIsRefusedAndRolledBack() {
         Node primary = start("async");
-        Node replica = group.nodes.get(group.nodes.indexOf(primary) == 0 ? 1 : 0);
+        Node replica = group.replicas().get(0);
 
-        assertEquals(ReplicatedCommits.ROLLED_BACK, replica.run(0, "DEL queue").error());
+        assertEquals(RaftCommits.ROLLED_BACK, replica.run(0, "DEL queue").error());
         assertEquals(GroupRole.LOADING, replica.databases.groupRole());
         group.heal();
-        assertEquals(1, replica.machine().loads());
+        assertEquals(1, replica.loads());
     }
 
     @Test
-    void aLateWriteToAnExpiredKeyLeavesNothingBehind() throws IOException {
+    void aLateWriteToAnExpiredKeyLeavesNothingBehind() {
         Node primary = start("raft");
-        Node replica = group.nodes.get(group.nodes.indexOf(primary) == 0 ? 1 : 0);
+        Node replica = group.replicas().get(0);
         primary.run(0, "PEXPIRE queue 1");
         group.heal();
 
@@ -138,10 +153,10 @@ class GroupDataTest {
     }
 
     @Test
-    void aGroupServesAgainAfterAllNodesHadDirtyKeys() throws IOException {
+    void aGroupServesAgainAfterAllNodesHadDirtyKeys() {
         Node primary = start("raft");
         group.nodes.forEach(node -> node.isCutOff = true);
-        group.until(() -> primary.data.term() == 0);
+        group.until(() -> primary.term() == 0);
         group.nodes.forEach(node -> node.run(0, "DEL queue"));
 
         group.heal();
@@ -161,17 +176,17 @@ class GroupDataTest {
         group.until(() -> !primary.wantsCheckpoint);
 
         group.heal();
-        assertEquals(2, away.machine().loads());
+        assertEquals(2, away.loads());
         group.nodes.forEach(node -> assertNotNull(node.scripts.cache().find(sha1)));
     }
 
     @Test
-    void inModeAsyncTheFirstWriteLeavesAtOnceAndTheNextOnesGather() throws IOException {
+    void inModeAsyncTheFirstWriteLeavesAtOnceAndTheNextOnesGather() {
         Node primary = start("async");
         List<WriteProgress> writes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             primary.run(0, "INCR counter");
-            writes.add(requireNonNull(primary.data.writes().writesSoFar()));
+            writes.add(requireNonNull(new LogProgress(primary.log(), primary.data.commits()).writesSoFar()));
             group.pass(Duration.ofMillis(1));
         }
 
@@ -183,38 +198,51 @@ class GroupDataTest {
     }
 
     @Test
-    void writesAreHeldBackWhileTooManyAreNotCommitted() throws IOException {
+    void theMemoryAccountLearnsTheSizeOfTheLogs() {
         Node primary = start("async");
+        primary.isCutOff = true;
+        primary.run(0, "SET large " + "x".repeat(3 << 20));
+        group.until(() -> primary.databases.memory().usage().logBytes() > 3 << 20);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLICATED, async", "SHARDED, raft"})
+    void writesAreHeldBackWhileTooManyAreNotCommitted(Form form, String mode) {
+        Node primary = start(form, mode);
         primary.run(0, "SET large " + "x".repeat(primary.data.options().maxUnappliedBytes()));
 
         assertFalse(primary.pauseGate.isOpen());
         group.until(primary.pauseGate::isOpen);
     }
 
-    @Test
-    void allNodesAgreeAfterRandomWritesPartitionsAndCheckpoints() throws IOException {
-        runAtRandom(false);
+    @ParameterizedTest
+    @EnumSource(names = {"REPLICATED", "SHARDED"})
+    void allNodesAgreeAfterRandomWritesPartitionsAndCheckpoints(Form form) {
+        runAtRandom(form, false);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(names = {"REPLICATED", "SHARDED"})
     @UnexplainedRepairs.Expected
-    void allNodesAlsoAgreeIfSomeEffectsFail() throws IOException {
-        runAtRandom(true);
+    void allNodesAlsoAgreeIfSomeEffectsFail(Form form) {
+        runAtRandom(form, true);
         group.nodes.forEach(node -> assertTrue(node.info("raft_keys_repaired") > 0));
     }
 
-    private void runAtRandom(boolean hasBugs) throws IOException {
-        start("async");
+    /** Only a replicated server lets a request end after its term, and has SWAPDB. */
+    private void runAtRandom(Form form, boolean hasBugs) {
+        boolean isReplicated = form == Form.REPLICATED;
+        start(form, isReplicated ? "async" : "raft");
         SplittableRandom random = new SplittableRandom(1);
         for (int step = 1; step <= Integer.getInteger("rondo.steps", 1500); step++) {
             for (Node node : group.nodes) {
-                if (node.data.term() > 0 || random.nextInt(300) == 0) {
-                    writeAtRandom(node, random);
+                if (node.term() > 0 || isReplicated && random.nextInt(300) == 0) {
+                    writeAtRandom(node, random, isReplicated);
                     if (hasBugs && random.nextInt(8) == 0) {
                         node.run(random.nextInt(2), "UNREPLAYABLE k" + random.nextInt(30));
                     }
                 }
-                if (random.nextInt(node.isCutOff || node.data.term() > 0 ? 30 : 300) == 0) {
+                if (random.nextInt(node.isCutOff || node.term() > 0 ? 30 : 300) == 0) {
                     node.isCutOff = !node.isCutOff;
                 }
                 node.wantsCheckpoint |= random.nextInt(400) == 0;
@@ -224,10 +252,10 @@ class GroupDataTest {
                 group.heal();
             }
         }
-        assertTrue(group.nodes.stream().anyMatch(node -> node.machine().droppedRecords() > 0));
+        assertTrue(group.nodes.stream().anyMatch(node -> node.info("raft_writes_rolled_back") > 0));
     }
 
-    private static void writeAtRandom(Node node, SplittableRandom random) {
+    private static void writeAtRandom(Node node, SplittableRandom random, boolean maySwap) {
         int database = random.nextInt(2);
         String key = "k" + random.nextInt(30);
         String other = "k" + random.nextInt(30);
@@ -237,7 +265,7 @@ class GroupDataTest {
                     case 1 -> "COPY " + key + " " + other + " DB " + (1 - database) + " REPLACE";
                     case 2 -> "LMOVE " + key + " " + other + " LEFT RIGHT";
                     case 3 -> "SORT " + key + " LIMIT 0 5 STORE " + other;
-                    case 4 -> random.nextInt(20) == 0 ? "SWAPDB 0 1" : "DEL " + key + " " + other;
+                    case 4 -> maySwap && random.nextInt(20) == 0 ? "SWAPDB 0 1" : "DEL " + key + " " + other;
                     default -> "RPUSH " + key + " " + random.nextInt(1000);
                 };
         node.run(database, line);

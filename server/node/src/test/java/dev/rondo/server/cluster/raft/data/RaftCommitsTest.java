@@ -7,83 +7,71 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.raft.node.ScriptedTerm;
-import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.cluster.raft.group.ServedGroups;
+import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolderTest;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.CommitLedger;
-import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.Effects;
-import dev.rondo.server.keyspace.Keyspace;
+import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Locked;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.types.BuiltIns;
-import java.util.concurrent.TimeUnit;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** When replies may leave. The test decides what a majority has, and which terms are over. */
-public class RaftCommitsTest {
+class RaftCommitsTest {
     private static final int GROUP = 3;
     private static final int OTHER_GROUP = 4;
-    private static final int MAX_REQUEST_BYTES = 1000;
     private static final String IN_DOUBT =
             "NOQUORUM The write was applied here, but no majority has confirmed it in time: it may or may not last.";
-    private static final long LONG_NS = TimeUnit.MINUTES.toNanos(1);
-    public static final CommitRules RULES = new CommitRules() {
-        @Override
-        public long timeoutMs() {
-            return 1000;
-        }
+    private static final Duration LONG = Duration.ofMinutes(1);
 
-        @Override
-        public WithoutReplicas withoutReplicas() {
-            return WithoutReplicas.REFUSE;
-        }
+    private MemoryCluster cluster;
+    private MemoryCluster.Node node;
+    private RaftCommits commits;
+    private CommitLedger ledger;
+    private Slot slot;
+    private Slot otherSlot;
+    private ScriptedTerm term;
+    private ScriptedTerm otherTerm;
 
-        @Override
-        public int minReplicas() {
-            return 0;
-        }
-    };
-
-    private final Keyspace keyspace = new Keyspace(NodeRuntime.system(), 0, BuiltIns.TYPES);
-    private final Slot slot = serve(GROUP);
-    private final Slot otherSlot = serve(OTHER_GROUP);
-    private final ServedGroups served = new ServedGroups();
-    private boolean isElsewhere;
-    private long nowNs = 1;
-    private int calls;
-    private final SlotChangeCodec changes = new SlotChangeCodec((any, version, nowMs, command) -> true, BuiltIns.TYPES);
-    private final RaftCommits commits =
-            new RaftCommits(served, changes, RULES, Slot::index, new Elsewhere(), () -> nowNs, MAX_REQUEST_BYTES);
-    private final CommitLedger ledger = commits.newLedger(() -> calls++);
-    private final ScriptedTerm term = begin(GROUP, 7);
-    private final ScriptedTerm otherTerm = begin(OTHER_GROUP, 8);
-
-    private final class Elsewhere implements RaftCommits.Whereabouts {
-        @Override
-        public boolean isElsewhere(int slot) {
-            return isElsewhere;
-        }
-
-        @Override
-        public String redirection(int slot, boolean withTls) {
-            return "MOVED " + slot;
-        }
+    @BeforeEach
+    void start(@TempDir Path folder) {
+        cluster = MemoryCluster.sharded(folder, 1);
+        node = cluster.nodes.get(0);
+        commits = node.data.commits();
+        ledger = node.ledger;
+        slot = load(GROUP);
+        otherSlot = load(OTHER_GROUP);
+        term = begin(GROUP, 7);
+        otherTerm = begin(OTHER_GROUP, 8);
     }
 
-    private Slot serve(int group) {
-        Slot first = Locked.lock(SlotGroups.slots(keyspace, group).get(0));
-        first.become(Slot.Role.PRIMARY, true);
-        return first;
+    private Slot load(int group) {
+        node.data.stateMachine().restore(group, CheckpointFolderTest.checkpoint(0));
+        cluster.run();
+        return Locked.lock(node.databases.get(0).slot(SlotGroups.first(group)));
     }
 
     private ScriptedTerm begin(int group, long number) {
-        ScriptedTerm next = new ScriptedTerm(number, () -> {});
-        served.begin(group, next.term);
+        ScriptedTerm next = new ScriptedTerm(number, node.data.options());
+        node.data.stateMachine().leads(group, next.term);
         return next;
+    }
+
+    private void endTerm() {
+        node.data.stateMachine().follows(GROUP, 8, null);
+        term.end();
     }
 
     private static Effects effects(Slot in) {
@@ -123,17 +111,12 @@ public class RaftCommitsTest {
         assertEquals(2, slot.position().sequence());
         assertEquals(1, ledger.size());
         assertEquals(2, term.openRecords().size());
-        assertEquals(slot.index(), SlotChangeCodec.slotOf(term.openRecords().get(1)));
-        assertArrayEquals(changes.of(effects(slot), 1), term.openRecords().get(1));
-    }
-
-    @Test
-    void anInterruptedCommandIsReplacedByItsResult() {
-        Changes interrupted = new Changes(true);
-        interrupted.of(slot);
-        interrupted.incomplete(null);
-        interrupted.commit(ledger, 1);
-        assertArrayEquals(changes.ofAll(slot), term.openRecords().get(0));
+        ByteBuffer record = term.openRecords().get(1);
+        EffectsRecord second = ((LogRecord.Write) LogRecord.decode(record)).effects();
+        assertEquals(2, LogRecord.offsetOf(record));
+        assertEquals(slot.index(), second.slot());
+        assertEquals(2, second.sequence());
+        assertArrayEquals(effects(slot).command(0), second.effects().get(0).words());
     }
 
     @Test
@@ -220,9 +203,26 @@ public class RaftCommitsTest {
 
     @Test
     void aReplicaAnswersAtOnce() {
-        slot.become(Slot.Role.REPLICA, true);
+        write(slot);
+        ledger.truncate(0);
+        term.commit();
+        endTerm();
         ledger.read(slot);
         assertEquals(0, ledger.size());
+    }
+
+    @Test
+    void aReplicaWaitsForTheWritesThatItHasMadeAsTheLeader() {
+        write(slot);
+        ledger.truncate(0);
+        endTerm();
+        ledger.read(slot);
+        Condition read = ledger.take();
+        cluster.pass(LONG);
+        assertFalse(read.decide());
+        term.commit();
+        assertTrue(read.decide());
+        assertNull(read.error(0, 1));
     }
 
     // ---- terms that end ----
@@ -231,10 +231,10 @@ public class RaftCommitsTest {
     void aWriteCanStillBeConfirmedForAWhile() {
         write(slot);
         Condition write = ledger.take();
-        term.end();
-        isElsewhere = true; // a write must not be repeated there
+        endTerm();
+        node.knowsOtherLeaders = true; // a write must not be repeated there
         assertFalse(write.decide());
-        nowNs += TimeUnit.SECONDS.toNanos(1);
+        cluster.pass(Duration.ofSeconds(1));
         assertFalse(write.decide());
         term.commit();
         assertTrue(write.decide());
@@ -246,9 +246,9 @@ public class RaftCommitsTest {
     void thenItsOutcomeIsUnknown() {
         write(slot);
         Condition write = ledger.take();
-        term.end();
+        endTerm();
         assertFalse(write.decide());
-        nowNs += LONG_NS;
+        cluster.pass(LONG);
         assertTrue(write.decide());
         assertEquals(IN_DOUBT, write.error(0, 1));
         assertEquals(1, commits.stats().refused.sum());
@@ -258,9 +258,9 @@ public class RaftCommitsTest {
     void aReadGoesToTheNextLeader() {
         ledger.read(slot);
         Condition read = ledger.take();
-        term.end();
+        endTerm();
         assertFalse(read.decide());
-        isElsewhere = true;
+        node.knowsOtherLeaders = true;
         assertTrue(read.decide());
         assertEquals("MOVED " + slot.index(), read.error(0, 1));
     }
@@ -272,10 +272,10 @@ public class RaftCommitsTest {
         ledger.read(slot);
         ledger.read(slot);
         Condition requests = ledger.take();
-        term.end();
+        endTerm();
         requests.decide();
-        nowNs += LONG_NS;
-        assertTrue(requests.decideEach());
+        cluster.pass(LONG);
+        assertTrue(requests.reconsider());
         assertEquals(IN_DOUBT, requests.error(0, 3));
         assertEquals("MOVED " + slot.index(), requests.error(3, 4));
     }
@@ -286,10 +286,10 @@ public class RaftCommitsTest {
         write(slot);
         Condition script = ledger.take();
         term.commit(); // but the read is never confirmed
-        term.end();
+        endTerm();
         script.decide();
-        nowNs += LONG_NS;
-        assertTrue(script.decideEach());
+        cluster.pass(LONG);
+        assertTrue(script.reconsider());
         assertNull(script.error(0, 2), "the client must not repeat it");
     }
 
@@ -299,7 +299,7 @@ public class RaftCommitsTest {
         ledger.readRange(slot.index(), slot.index());
         Condition reads = ledger.take();
         write(slot);
-        term.end();
+        endTerm();
         assertTrue(reads.redirects(0, 1));
         term.commit();
         assertFalse(reads.redirects(0, 1));
@@ -312,14 +312,14 @@ public class RaftCommitsTest {
         term.term.diverged();
         write(slot);
         assertTrue(term.openRecords().isEmpty());
-        assertEquals(IN_DOUBT, ledger.take().error(0, 1));
+        assertEquals(RaftCommits.ROLLED_BACK, ledger.take().error(0, 1));
     }
 
     @Test
     void aNewTermConfirmsNothingOfTheLast() {
         write(slot);
         Condition write = ledger.take();
-        term.end();
+        endTerm();
         ScriptedTerm next = begin(GROUP, 9);
         write(slot);
         next.commit();
@@ -329,11 +329,11 @@ public class RaftCommitsTest {
 
     @Test
     void aSlotThatWasTakenFromItsScriptHasNoRecord() {
-        slot.become(Slot.Role.REPLICA, true);
+        endTerm();
         write(slot);
         Condition write = ledger.take();
         assertTrue(write.decide());
-        assertEquals(IN_DOUBT, write.error(0, 1));
+        assertEquals(RaftCommits.ROLLED_BACK, write.error(0, 1));
         assertEquals(0, term.openRecords().size());
         assertEquals(0, slot.position().sequence());
     }
@@ -346,7 +346,7 @@ public class RaftCommitsTest {
         ledger.commit(ofScript, 1);
         Condition write = ledger.take();
         assertTrue(write.decide());
-        assertEquals(IN_DOUBT, write.error(0, 1));
+        assertEquals(RaftCommits.ROLLED_BACK, write.error(0, 1));
         assertEquals(0, term.openRecords().size());
         assertEquals(0, slot.position().sequence());
     }
@@ -374,33 +374,34 @@ public class RaftCommitsTest {
         term.commit();
         assertTrue(writes.decide());
         assertNull(writes.error(0, 1));
-        assertEquals(IN_DOUBT, writes.error(1, 2));
+        assertEquals(RaftCommits.ROLLED_BACK, writes.error(1, 2));
         assertTrue(term.hasDiverged());
         assertEquals(0, term.openRecords().size());
-        assertEquals(1, slot.position().sequence(), "the next change gets the number");
+        assertEquals(GroupLog.Contents.INVALID, node.data.log(GROUP).contents());
     }
 
     @Test
-    void anInterruptedCommandInALargeSlotIsUndone() {
-        assertEquals(MAX_REQUEST_BYTES, commits.maxRequestBytes());
+    void anAbortedCommandIsRolledBackAndEndsTheTermOfItsGroup() {
         write(slot);
-        slot.add(Ascii.bytes("large"), new byte[2 * MAX_REQUEST_BYTES]);
-        Changes interrupted = new Changes(true);
-        interrupted.of(slot);
-        interrupted.incomplete(null);
-        interrupted.commit(ledger, 1);
+        Changes aborted = new Changes(true);
+        aborted.of(slot);
+        aborted.incomplete(new byte[][] {Ascii.bytes("INCR"), Ascii.bytes("aborted")});
+        aborted.commit(ledger, 1);
         ledger.read(slot);
         Condition all = ledger.take();
         term.commit();
+        term.confirm();
         assertTrue(term.hasDiverged());
+        assertFalse(otherTerm.hasDiverged());
         assertEquals(0, term.openRecords().size());
+        assertEquals(
+                Set.of(new Key(Ascii.bytes("aborted"))), node.data.log(GROUP).dirtyKeys());
         assertEquals(1, slot.position().sequence(), "the next change gets the number");
-        term.end();
-        all.decide();
-        nowNs += LONG_NS;
+        endTerm();
+        cluster.pass(LONG);
         assertTrue(all.decide());
         assertNull(all.error(0, 1));
-        assertTrue(all.error(1, 2).endsWith("all its changes were undone."));
+        assertEquals(RaftCommits.ROLLED_BACK, all.error(1, 2));
         assertEquals("MOVED " + slot.index(), all.error(2, 3));
         assertEquals(IN_DOUBT, all.error(0, 2), "another change of the same request may last");
     }
@@ -409,7 +410,7 @@ public class RaftCommitsTest {
 
     @Test
     void anotherLoopCanWaitForTheCommits() {
-        CommitLedger ofClient = commits.newLedger(() -> calls++);
+        CommitLedger ofClient = new CommitLedger(commits);
         ofClient.commit(effects(otherSlot), 1);
         write(slot);
         ledger.read(slot);
@@ -432,13 +433,50 @@ public class RaftCommitsTest {
 
     @Test
     void allLoopsHearOfProgress() {
-        commits.newLedger(() -> calls += 10);
+        List<String> heard = new ArrayList<>();
+        commits.whenProgressed(() -> heard.add("one"));
+        commits.whenProgressed(() -> heard.add("other"));
         commits.progressed();
-        assertEquals(11, calls);
+        assertEquals(List.of("one", "other"), heard);
+    }
+
+    // ---- the backlog ----
+
+    private void fillBacklog(Slot of) {
+        Effects large = effects(of);
+        large.add(new byte[][] {new byte[node.data.options().maxUnappliedBytes()]});
+        ledger.commit(large, 1);
     }
 
     @Test
-    void theNumberOfReplicasIsThatOfTheSlot() {
-        assertEquals(slot.index(), commits.replicas(slot));
+    void writesAreHeldBackOnlyWhileAllGroupsAreBehind() {
+        fillBacklog(slot);
+        assertTrue(node.pauseGate.isOpen());
+        fillBacklog(otherSlot);
+        assertFalse(node.pauseGate.isOpen());
+        otherTerm.commit();
+        commits.progressed();
+        assertTrue(node.pauseGate.isOpen());
+    }
+
+    @Test
+    void oneGroupHoldsWritesBackIfItsRecordsTakeTooMuchMemory() {
+        while (term.term.waitingBytes() <= Backlog.MAX_WAITING_BYTES) {
+            assertTrue(node.pauseGate.isOpen());
+            fillBacklog(slot);
+        }
+        assertFalse(node.pauseGate.isOpen());
+        endTerm();
+        commits.progressed();
+        assertTrue(node.pauseGate.isOpen());
+    }
+
+    @Test
+    void writesThatWouldBeRefusedAreNotHeldBack() {
+        fillBacklog(slot);
+        fillBacklog(otherSlot);
+        node.served.markWithoutDisk(-1);
+        commits.tick();
+        assertTrue(node.pauseGate.isOpen());
     }
 }

@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.UnexplainedRepairs;
-import dev.rondo.server.cluster.raft.data.MemoryGroup.Node;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Node;
+import dev.rondo.server.config.Form;
+import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.resp.Ascii;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -21,22 +22,30 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A bug in a replay costs a repair, or at worst the keys of its record. */
 @UnexplainedRepairs.Expected
+@ParameterizedClass
+@EnumSource(names = {"REPLICATED", "SHARDED"})
 class RepairTest {
-    private MemoryGroup group;
+    @Parameter
+    Form form;
+
+    private MemoryCluster group;
     private Node primary;
     private List<Node> replicas;
 
     @BeforeEach
-    void start(@TempDir Path folder) throws IOException {
-        group = new MemoryGroup(folder, "raft");
+    void start(@TempDir Path folder) {
+        group = MemoryCluster.of(folder, form, "raft");
         primary = group.primary();
-        replicas = group.nodes.stream().filter(node -> node != primary).toList();
+        replicas = group.replicas();
         primary.run(0, "RPUSH queue a b c");
         primary.run(0, "SET other x");
         group.heal();
@@ -51,19 +60,32 @@ class RepairTest {
         assertSame(primary, group.primary());
         for (Node node : group.nodes) {
             assertEquals(Set.of(), node.quarantined().keySet());
-            assertEquals(1, node.machine().loads());
+            assertEquals(1, node.loads());
         }
     }
 
     /** Changes a replica behind the log's back. */
-    private static void put(Node node, int database, String key, @Nullable String value, long expireAtMs) {
-        Slot slot = node.databases.get(database).slotOf(Ascii.bytes(key));
+    private void put(Node node, int database, String key, @Nullable String value, long expireAtMs) {
+        Slot slot = node.databases.get(database).slotOf(group.keyOf(key));
         slot.lock();
         try {
-            KeyState.put(slot, Ascii.bytes(key), value == null ? null : Ascii.bytes(value), expireAtMs);
+            KeyState.put(
+                    slot,
+                    new Database(node.databases.get(database), database).keyOf(group.keyOf(key)),
+                    value == null ? null : Ascii.bytes(value),
+                    expireAtMs);
         } finally {
             slot.unlock();
         }
+    }
+
+    /** Returns where the keys of database 0 are now. A sharded cluster has no SWAPDB. */
+    private int swapDatabases() {
+        if (form == Form.SHARDED) {
+            return 0;
+        }
+        group.primary().run(0, "SWAPDB 0 1");
+        return 1;
     }
 
     private void awaitWholeScrub() {
@@ -79,7 +101,7 @@ class RepairTest {
         primary.run(0, "UNREPLAYABLE queue missing");
         primary.run(0, "LMOVE queue taken LEFT LEFT");
         primary.run(0, "COPY queue other DB 1");
-        primary.run(0, "SWAPDB 0 1");
+        swapDatabases();
         awaitRepair();
         replicas.forEach(node -> assertEquals(1, node.info("raft_writes_not_replayed")));
     }
@@ -99,11 +121,11 @@ class RepairTest {
         }
         group.heal();
         primary.run(0, "UNREPLAYABLE large");
-        untilAllReplicas(node -> node.data.state().repair().isReceiving());
+        untilAllReplicas(node -> node.state().repair().isReceiving());
         replicas.forEach(
                 node -> assertEquals(Set.of("0:large"), node.quarantined().keySet()));
         primary.run(0, "RENAME large renamed");
-        for (int i = 0; replicas.stream().anyMatch(node -> node.data.loaded() == 0); i++) {
+        for (int i = 0; replicas.stream().anyMatch(node -> !node.isReady()); i++) {
             assertTrue(i < 100, "the repair does not end");
             primary.run(0, change.formatted("renamed", i));
             group.tick();
@@ -120,8 +142,8 @@ class RepairTest {
             node.databases.memory().limits().headroomBytes(8 << 20);
         });
         primary.run(0, "UNREPLAYABLE large");
-        untilAllReplicas(node -> node.data.state().repair().isReceiving());
-        for (int i = 0; replicas.stream().anyMatch(node -> node.data.loaded() == 0); i++) {
+        untilAllReplicas(node -> node.state().repair().isReceiving());
+        for (int i = 0; replicas.stream().anyMatch(node -> !node.isReady()); i++) {
             assertTrue(i < 50, "the repair does not end");
             for (int write = 0; write < 10 && primary.pauseGate.isOpen(); write++) {
                 primary.run(0, "SET other " + "x".repeat(100_000));
@@ -144,7 +166,7 @@ class RepairTest {
     void writesThatWaitedForAnUnfinishedAnswerSurviveItsPrimary() {
         primary.run(0, "SETRANGE large " + (30 << 20) + " x");
         primary.run(0, "UNREPLAYABLE large");
-        untilAllReplicas(node -> node.data.state().repair().isReceiving());
+        untilAllReplicas(node -> node.state().repair().isReceiving());
         group.until(primary.run(0, "SET acknowledged x")::mayLeave);
         primary.isCutOff = true;
         assertTrue(group.primary().contents().containsKey("0:acknowledged"));
@@ -163,7 +185,7 @@ class RepairTest {
         primary.run(0, "DEL deleted replaced");
         primary.run(0, "BITOP OR computed kept other");
         primary.run(0, "SET replaced y");
-        untilAllReplicas(node -> node.data.offset() == primary.data.offset());
+        untilAllReplicas(node -> node.log().offset() == primary.log().offset());
         primary.isCutOff = true;
         group.dropsRepairRequests = false;
         group.primary();
@@ -176,8 +198,8 @@ class RepairTest {
             assertEquals(2, node.quarantined().get("0:queue").firstSkipped().size());
             assertFalse(node.quarantined().get("0:taken").last().existed());
         }
-        group.primary().run(0, "SWAPDB 0 1");
-        group.primary().run(1, "FLUSHDB");
+        int database = swapDatabases();
+        group.primary().run(database, "FLUSHDB");
         group.heal();
         group.nodes.forEach(
                 node -> assertEquals(0, node.databases.memory().quarantined().keys()));
@@ -199,12 +221,12 @@ class RepairTest {
     @Test
     void aPrimaryWithAFullDiskRepairsItsSuccessorsAndLogsNothingElse() throws Exception {
         primary.run(0, "UNREPLAYABLE queue");
-        primary.served.markWithoutDisk(1);
+        primary.served.markWithoutDisk(-1);
         awaitRepair();
-        long offset = primary.data.offset();
+        long offset = primary.log().offset();
         primary.scripts.cache().define(Ascii.bytes("return 1"), false);
         group.heal();
-        assertEquals(offset, primary.data.offset());
+        assertEquals(offset, primary.log().offset());
     }
 
     @Test
@@ -212,9 +234,9 @@ class RepairTest {
         Node replica = replicas.get(0);
         group.dropsRepairRequests = true;
         replica.run(0, "DEL queue");
-        replica.data.paused(1);
+        replica.data.paused(-1);
         group.heal();
-        assertEquals(2, replica.machine().loads());
+        assertEquals(2, replica.loads());
     }
 
     @Test
@@ -281,9 +303,9 @@ class RepairTest {
 
     @Test
     void theScrubOfAnIdleServerEnds() {
-        group.until(() -> !primary.data.state().scrub().isDue());
-        long offset = primary.data.offset();
+        group.until(() -> !primary.state().scrub().isDue());
+        long offset = primary.log().offset();
         group.heal();
-        assertEquals(offset, primary.data.offset());
+        assertEquals(offset, primary.log().offset());
     }
 }

@@ -6,17 +6,21 @@ import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.cluster.raft.data.MemoryGroup.Node;
-import dev.rondo.server.cluster.raft.data.MemoryGroup.Reply;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Node;
+import dev.rondo.server.cluster.raft.data.MemoryCluster.Reply;
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.config.Form;
+import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.resp.Ascii;
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients get from a primary whose writes reach no majority. */
@@ -26,10 +30,14 @@ class ReplicatedHealthTest {
     @TempDir
     Path folder;
 
-    private MemoryGroup group;
+    private MemoryCluster group;
 
-    private Node start(String mode) throws IOException {
-        group = new MemoryGroup(folder, mode);
+    private Node start(String mode) {
+        return start(Form.REPLICATED, mode);
+    }
+
+    private Node start(Form form, String mode) {
+        group = MemoryCluster.of(folder, form, mode);
         group.primary().run(0, "SET key old");
         group.heal();
         return group.primary();
@@ -37,12 +45,12 @@ class ReplicatedHealthTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"async", "replica", "raft"})
-    void aPrimaryThatCannotReplicateHoldsWritesBackAndGivesWay(String mode) throws IOException {
+    void aPrimaryThatCannotReplicateHoldsWritesBackAndGivesWay(String mode) {
         Node old = start(mode);
         old.losesLargeMessages = true;
         old.run(0, LARGE_WRITE);
         group.until(() -> !old.pauseGate.isOpen());
-        group.until(() -> old.data.term() == 0);
+        group.until(() -> old.term() == 0);
         assertTrue(old.pauseGate.isOpen());
 
         assertNotSame(old, group.primary());
@@ -53,12 +61,12 @@ class ReplicatedHealthTest {
     }
 
     @Test
-    void withoutASuccessorItRefusesWritesUntilItsLinksWork() throws IOException {
+    void withoutASuccessorItRefusesWritesUntilItsLinksWork() {
         Node primary = start("async");
-        long term = primary.data.term();
-        CommitMode commits = primary.data.commitMode();
+        long term = primary.term();
+        CommitMode commits = primary.data.commits();
         Slot slot = primary.databases.get(0).slot(0);
-        group.nodes.get(group.nodes.indexOf(primary) == 0 ? 1 : 0).isCutOff = true;
+        group.replicas().get(0).isCutOff = true;
         primary.losesLargeMessages = true;
         primary.run(0, LARGE_WRITE);
 
@@ -69,23 +77,24 @@ class ReplicatedHealthTest {
 
         primary.losesLargeMessages = false;
         group.until(() -> commits.mayWrite(slot) && commits.replicas(slot) == 1);
-        assertEquals(term, primary.data.term());
+        assertEquals(term, primary.term());
     }
 
     @Test
-    void anEntryThatHoldsUpTheHeartbeatsCountsAsABlockedLeadership() throws IOException {
+    void anEntryThatHoldsUpTheHeartbeatsCountsAsABlockedLeadership() {
         Node old = start("async");
         old.isCutOff = true;
         old.run(0, LARGE_WRITE);
         group.primary();
         old.isCutOff = false;
         old.losesLargeMessages = true;
-        group.until(() -> old.blockedLeaderships() == 1);
+        group.until(() -> old.raft.blockedLeaderships() == 1);
     }
 
-    @Test
-    void aFormerPrimaryWithAFullDiskRollsBackAndMakesRoom() throws IOException {
-        Node old = start("async");
+    @ParameterizedTest
+    @CsvSource({"REPLICATED, async", "SHARDED, raft"})
+    void aFormerPrimaryWithAFullDiskRollsBackAndMakesRoom(Form form, String mode) {
+        Node old = start(form, mode);
         old.isCutOff = true;
         old.run(0, "SET lost x");
         group.primary().run(0, "SET key new");
@@ -97,15 +106,16 @@ class ReplicatedHealthTest {
 
         group.until(group.primary().run(0, LARGE_WRITE)::mayLeave);
         group.until(() ->
-                group.primary().data.commitMode().replicas(old.databases.get(0).slot(0)) == 1);
+                group.primary().data.commits().replicas(old.databases.get(0).slotOf(group.keyOf("key"))) == 1);
         assertFalse(old.contents().containsKey("0:large"));
         old.hasFullDisk = false;
         group.heal();
     }
 
-    @Test
-    void inModeRaftALocalReadNeverShowsAWriteThatIsRolledBack() throws Exception {
-        Node old = start("raft");
+    @ParameterizedTest
+    @EnumSource(names = {"REPLICATED", "SHARDED"})
+    void inModeRaftALocalReadNeverShowsAWriteThatIsRolledBack(Form form) throws Exception {
+        Node old = start(form, "raft");
         old.readsLocally = true;
         old.isCutOff = true;
         old.scripts.cache().define(Ascii.bytes("return 1"), false); // its record changes no key
@@ -113,27 +123,33 @@ class ReplicatedHealthTest {
 
         old.run(0, "SET key lost");
         Reply atPrimary = old.run(0, "GET key");
-        group.until(() -> old.data.term() == 0);
-        List<Reply> reads = List.of(atPrimary, old.run(0, "GET key"), old.run(0, "DBSIZE"));
+        group.until(() -> old.term() == 0);
+        List<Reply> reads = new ArrayList<>(List.of(atPrimary, old.run(0, "GET key")));
+        if (form == Form.REPLICATED) { // a sharded cluster counts only the slots that a node serves
+            reads.add(old.run(0, "DBSIZE"));
+        }
         reads.forEach(read -> assertFalse(read.mayLeave()));
 
         group.primary().run(0, "SET key new");
         group.heal();
         for (Reply read : reads) {
             assertTrue(read.mayLeave());
-            assertEquals(ReplicatedCommits.UNCONFIRMED_READ, read.error());
+            assertEquals(
+                    form == Form.SHARDED ? "MOVED " + KeySlot.of(group.keyOf("key")) : RaftCommits.UNCONFIRMED_READ,
+                    read.error());
         }
         assertEquals(0, old.run(0, "GET key").commits());
     }
 
-    @Test
-    void aLocalReadSucceedsIfALaterTermCommitsTheWrite() throws IOException {
-        Node old = start("raft");
+    @ParameterizedTest
+    @EnumSource(names = {"REPLICATED", "SHARDED"})
+    void aLocalReadSucceedsIfALaterTermCommitsTheWrite(Form form) {
+        Node old = start(form, "raft");
         old.readsLocally = true;
         group.nodes.forEach(node -> node.isCutOff = true);
         old.run(0, "SET key kept");
         Reply read = old.run(0, "GET key");
-        group.until(() -> old.data.term() == 0);
+        group.until(() -> old.term() == 0);
         assertFalse(read.mayLeave());
 
         old.isCutOff = false;

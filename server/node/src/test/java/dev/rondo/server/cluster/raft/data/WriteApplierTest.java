@@ -11,7 +11,10 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
+import dev.rondo.server.replication.protocol.Effect;
+import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +28,10 @@ class WriteApplierTest {
     private static final CommandTable TABLE = new CommandTable(Commands.ofData(() -> 64 << 20));
 
     private final Databases databases = new Databases(NodeRuntime.system(), 3, Slot.Role.PRIMARY, BuiltIns.TYPES);
-    private final GroupLog log = new GroupLog(databases, () -> TABLE);
-    private final WriteApplier applier =
-            new WriteApplier(databases, () -> TABLE, new CommandStats(TABLE.size()), log, new Quarantine(databases));
+    private final GroupKeys keys =
+            new WholeKeyspace(databases, () -> TABLE, new CommandStats(TABLE.size()), new ScriptCache());
+    private final GroupLog log = new GroupLog(keys, () -> TABLE, state -> {});
+    private final WriteApplier applier = new WriteApplier(keys, () -> TABLE, log, new Quarantine(databases));
 
     @ParameterizedTest
     @CsvSource({
@@ -58,13 +62,13 @@ class WriteApplierTest {
 
     /** Each effect begins with its database. */
     private void apply(String unit) {
-        List<LogRecord.Effect> effects = new ArrayList<>();
+        List<Effect> effects = new ArrayList<>();
         for (String effect : unit.split("; ", -1)) {
             String[] words = effect.split(" ", -1);
             byte[][] command = Stream.of(words).skip(1).map(Ascii::bytes).toArray(byte[][]::new);
-            effects.add(new LogRecord.Effect(Integer.parseInt(words[0]), command));
+            effects.add(new Effect(Integer.parseInt(words[0]), 0, command));
         }
-        applier.apply(new LogRecord.Unit(1, effects));
+        applier.apply(new EffectsRecord(0, 0, 0, 1, effects));
     }
 
     private String keys() {

@@ -2,7 +2,6 @@ package dev.rondo.server.cluster.raft.group;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
@@ -27,10 +26,5 @@ class SlotGroupsTest {
             all.addAll(slots);
         }
         assertEquals(keyspace.slots(), all);
-    }
-
-    @Test
-    void aNodeHasRoomForAllGroups() {
-        assertEquals(SlotGroups.GROUPS, NodeOptions.DEFAULT.groups());
     }
 }

@@ -7,6 +7,7 @@ import dev.rondo.raft.core.GroupMessage;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Message;
 import dev.rondo.raft.core.Position;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +17,7 @@ class PacketTest {
     private static final GroupMessage HEARTBEAT = new GroupMessage(1, new Message.Heartbeat(FROM, TO, 1, 0, 0, false));
 
     private static GroupMessage entry(long index, int bytes) {
-        List<Entry> entries = List.of(new Entry(index, 1, new Entry.Command(new byte[bytes])));
+        List<Entry> entries = List.of(new Entry(index, 1, new Entry.Command(ByteBuffer.allocate(bytes))));
         return new GroupMessage(0, new Message.AppendRequest(FROM, TO, 1, new Position(index - 1, 1), entries, 0));
     }
 

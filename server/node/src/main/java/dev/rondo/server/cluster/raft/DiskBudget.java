@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>At half of it, checkpoints are due, even if another node still needs the entries.
- *   <li>At all of it, the disk counts as full. See {@link PeerDisks} for what follows.
+ *   <li>At all of it, the disk counts as full. See {@link DiskLimits} for what follows.
  *   <li>If the disk refuses a write anyway, the WAL uses the {@link DiskReserve}, and then waits.
  * </ul>
  *

@@ -136,7 +136,7 @@ public final class ShardedForm extends RaftForm {
         while (raft.runtime.nanoTime() - endNs < 0
                 && IntStream.range(0, SlotGroups.GROUPS)
                         .anyMatch(group -> data.isRepairing(group)
-                                && raft.peers.ready(group, PeerTable.FRESH_NS).isEmpty())) {
+                                && raft.peers.ready(group, PeerTable.FRESH_NS).stream().allMatch(member -> member.node() == PeerTable.number(self)))) {
             raft.runtime.pause(POLL_NS);
         }
         host.passOnAll(raft.peers);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides who owns each slot: the planner ({@code PlannerAuthority}), or the Raft groups ({@code RaftCluster}).
+ * Decides who owns each slot: the planner ({@code PlannerAuthority}), or the Raft groups ({@code RaftAuthority}).
  * Thread-safe. Event loops call the queries, so these take no lock of a slot.
  */
 public interface SlotAuthority {

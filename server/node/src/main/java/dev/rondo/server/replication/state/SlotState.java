@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Needs the slot's lock, except where noted.
  */
 public final class SlotState {
-    /** The phases of a slot on one node. See the diagram in {@code server/docs/internals/slots.md}. */
+    /** The phases of a slot on one node. See the diagram in {@code server/docs/internals/replication.md}. */
     public enum Phase {
         /** Other nodes have the slot. Old entries may be kept for a later comparison. */
         ABSENT(Slot.Role.ABSENT, false),

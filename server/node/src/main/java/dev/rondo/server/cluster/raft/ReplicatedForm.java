@@ -38,17 +38,24 @@ public final class ReplicatedForm extends RaftForm {
 
     public ReplicatedForm(RaftParts raft, CommandStats stats, Scripts scripts, CommitRules rules, NodeOptions options) {
         this.raft = raft;
-        GroupParts parts = raft.groupParts;
+        this.data = newData(raft.groupParts, stats, scripts, rules, options);
+        this.log = data.log(GROUP);
+        this.group = new ReplicatedGroup(raft, () -> data.isRepairing(GROUP));
+    }
+
+    /** Creates the one group, with all keys and scripts. */
+    public static GroupData newData(
+            GroupParts parts, CommandStats stats, Scripts scripts, CommitRules rules, NodeOptions options) {
         Databases databases = parts.databases();
         GroupState state = new GroupState(
                 new WholeKeyspace(databases, parts.commands(), stats, scripts.cache()),
                 new NodeAccess(databases, scripts),
                 parts.commands(),
                 new Quarantine(databases));
-        this.data = new GroupData(parts, List.of(state), options, rules, null);
-        this.log = state.log();
-        this.group = new ReplicatedGroup(raft, () -> data.isRepairing(GROUP));
-        scripts.cache().listener(new ScriptRecorder(log, () -> parts.served().refuses(GROUP)));
+
+        scripts.cache()
+                .listener(new ScriptRecorder(state.log(), () -> parts.served().refuses(GROUP)));
+        return new GroupData(parts, List.of(state), options, rules, null);
     }
 
     /** The options of Raft for a value of the directive {@code commit-mode}. */

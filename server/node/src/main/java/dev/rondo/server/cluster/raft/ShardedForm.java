@@ -2,28 +2,16 @@ package dev.rondo.server.cluster.raft;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.raft.core.Acknowledgement;
-import dev.rondo.raft.node.NodeOptions;
-import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.raft.data.GroupData;
-import dev.rondo.server.cluster.raft.data.GroupParts;
-import dev.rondo.server.cluster.raft.data.GroupState;
 import dev.rondo.server.cluster.raft.data.Redirections;
-import dev.rondo.server.cluster.raft.data.SlotAccess;
-import dev.rondo.server.cluster.raft.data.SlotRange;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
 import dev.rondo.server.cluster.shard.ShardService;
-import dev.rondo.server.cluster.transaction.MetadataEffects;
-import dev.rondo.server.cluster.transaction.Transactions;
 import dev.rondo.server.commit.CommitRules;
-import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
-import java.util.List;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -36,44 +24,20 @@ public final class ShardedForm extends RaftForm {
     private final ShardService shards;
     private final LeaderWaitTimeout leaderWait;
     private final NodeId self;
-    private final Consumer<Slot> slotLeft;
-    private final GroupData data;
-    private final ExecutorService transactionThread;
-    private final Transactions transactions;
+    private final ShardedData data;
 
     /** @param slotLeft called, under the slot's lock, when this node no longer serves the slot */
     public ShardedForm(
             RaftParts raft, ShardService shards, EffectApplier applier, CommitRules rules, Consumer<Slot> slotLeft) {
-        GroupParts parts = raft.groupParts;
-        NodeRuntime runtime = raft.runtime;
+
         this.raft = raft;
         this.shards = shards;
         this.self = raft.service.self().id();
-        this.leaderWait = new LeaderWaitTimeout(runtime::nanoTime);
+        this.leaderWait = new LeaderWaitTimeout(raft.runtime::nanoTime);
         shards.waitFor(new LeaderlessSlots(shards.keyspace(), this::isServedElsewhere, leaderWait::mayWait));
-        this.slotLeft = slotLeft;
-        EffectApplier effects = new MetadataEffects(applier);
-        List<GroupState> states = IntStream.range(0, SlotGroups.GROUPS)
-                .mapToObj(group -> new GroupState(
-                        new SlotRange(parts.databases(), group, parts.commands(), effects),
-                        new SlotAccess(group, shards.replication().states(), new SlotEvents()),
-                        parts.commands(),
-                        new Quarantine(parts.databases())))
-                .toList();
-        NodeOptions options = NodeOptions.of(
-                SlotGroups.GROUPS, Acknowledgement.SYNCED, Runtime.getRuntime().maxMemory());
-        this.data = new GroupData(parts, states, options, rules, new Redirects());
-        this.transactionThread = runtime.newExecutor("slot-transactions", 1);
-        this.transactions = new Transactions(
-                new TransactionGroups(parts.served(), data, self, parts.peers()::leader, this::send),
-                parts.databases(),
-                data.commits(),
-                effects,
-                runtime::nanoTime,
-                parts.clock()::nowMs,
-                transactionThread);
-        data.commits().transactions(transactions);
-        raft.messenger.receiveCopies(PeerSender.Kind.TRANSACTION, transactions::received);
+        this.data = new ShardedData(
+                raft.groupParts, self, shards.replication().states(), new Redirects(), applier, rules, slotLeft);
+        raft.messenger.receiveCopies(PeerSender.Kind.TRANSACTION, data.transactions()::received);
     }
 
     /** Others can hear of a new leader before its slots and table are ready. It must not send their clients back. */
@@ -82,22 +46,14 @@ public final class ShardedForm extends RaftForm {
                 && shards.clientRouting().isElsewhere(slot);
     }
 
-    private void send(NodeId to, byte[] body) {
-        if (to.equals(self)) {
-            transactions.received(to, body);
-        } else {
-            raft.messenger.send(to, PeerSender.Kind.TRANSACTION, body);
-        }
-    }
-
     @Override
     GroupData data() {
-        return data;
+        return data.groups();
     }
 
     @Override
     void tick() {
-        transactions.tick();
+        data.transactions().tick();
         lookForMajorities();
     }
 
@@ -135,8 +91,9 @@ public final class ShardedForm extends RaftForm {
         long endNs = raft.runtime.nanoTime() + ReplicatedGroup.MAX_REPAIR_NS;
         while (raft.runtime.nanoTime() - endNs < 0
                 && IntStream.range(0, SlotGroups.GROUPS)
-                        .anyMatch(group -> data.isRepairing(group)
-                                && raft.peers.ready(group, PeerTable.FRESH_NS).stream().allMatch(member -> member.node() == PeerTable.number(self)))) {
+                        .anyMatch(group -> data().isRepairing(group)
+                                && raft.peers.ready(group, PeerTable.FRESH_NS).stream()
+                                        .allMatch(member -> member.node() == PeerTable.number(self)))) {
             raft.runtime.pause(POLL_NS);
         }
         host.passOnAll(raft.peers);
@@ -144,24 +101,12 @@ public final class ShardedForm extends RaftForm {
 
     /** Lets a backup see each transaction on all nodes or on none. */
     public CommonCut commonCut() {
-        return transactions.commonCut();
+        return data.transactions().commonCut();
     }
 
     @Override
     void close() {
-        transactionThread.shutdown();
-    }
-
-    private final class SlotEvents implements SlotAccess.Listener {
-        @Override
-        public void serves(Slot slot) {
-            transactions.serves(slot);
-        }
-
-        @Override
-        public void servesNoMore(Slot slot) {
-            slotLeft.accept(slot);
-        }
+        data.close();
     }
 
     /** Sends clients where the cluster's slot table says. */

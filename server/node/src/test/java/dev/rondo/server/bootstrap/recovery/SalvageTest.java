@@ -13,7 +13,6 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Key;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.resp.Ascii;
 import java.util.List;
 import java.util.Set;
@@ -32,9 +31,9 @@ class SalvageTest {
         CommandSpec incr = new CommandTable(Commands.ofData(() -> 1 << 20)).named(effect);
         QuarantinedValue lost = new QuarantinedValue("of a bug", QuarantinedValue.LastState.LOST);
         slot.lock();
-        KeyState.put(slot, KEY, Ascii.bytes("old"), Entry.NO_EXPIRY);
+        slot.setState(KEY, Ascii.bytes("old"), Entry.NO_EXPIRY);
         salvage.quarantineOf(databases).isolate(0, requireNonNull(incr), effect, "of a bug", true);
-        KeyState.put(slot, KEY, lost.skipping(effect, 0), Entry.NO_EXPIRY);
+        slot.setState(KEY, lost.skipping(effect, 0), Entry.NO_EXPIRY);
         slot.unlock();
 
         salvage.suspect(databases, Set.of(new Key(KEY), new Key(Ascii.bytes("other"))));

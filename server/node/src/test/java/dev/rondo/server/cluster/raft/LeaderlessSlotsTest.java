@@ -35,20 +35,20 @@ class LeaderlessSlotsTest {
     /** The time for which requests may wait for a group begins with the first question. */
     @Test
     void withoutAnyLeaderAllGroupsAreAskedForAtOnce() {
-        assertEquals(0, slots.next(0));
+        assertEquals(0, slots.nextDue(0));
         assertEquals(KeySlot.SLOTS / GROUP, askedGroups.size());
     }
 
     @Test
     void aGroupIsDueThatThisNodeHasStoppedLeadingAlthoughTheTableStillNamesIt() {
         role(0, KeySlot.SLOTS, Slot.Role.PRIMARY);
-        assertEquals(-1, slots.next(0));
+        assertEquals(-1, slots.nextDue(0));
         assertTrue(askedGroups.isEmpty());
 
         role(2 * GROUP, 3 * GROUP, Slot.Role.REPLICA);
-        assertEquals(2 * GROUP, slots.next(0));
+        assertEquals(2 * GROUP, slots.nextDue(0));
         assertEquals(Set.of(2), askedGroups);
         role(2 * GROUP, 3 * GROUP - 1, Slot.Role.PRIMARY);
-        assertEquals(3 * GROUP - 1, slots.next(0), "the last slot does not have its role yet");
+        assertEquals(3 * GROUP - 1, slots.nextDue(0), "the last slot does not have its role yet");
     }
 }

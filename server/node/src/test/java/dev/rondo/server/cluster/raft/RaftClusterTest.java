@@ -22,9 +22,9 @@ import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.cluster.raft.peer.Heartbeat;
 import dev.rondo.server.cluster.raft.peer.PeerSender;
 import dev.rondo.server.cluster.raft.peer.PeerTable;
+import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.keyspace.Databases;
@@ -34,6 +34,8 @@ import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.proto.RaftProtos.ClockReading;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
+import dev.rondo.server.pubsub.Broker;
+import dev.rondo.server.pubsub.Relay;
 import dev.rondo.server.replication.protocol.EffectApplier;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotState;
@@ -70,6 +72,8 @@ class RaftClusterTest {
     private final List<String> failures = new CopyOnWriteArrayList<>();
     private final ClusterClock clock = new ClusterClock(Clock.of(NodeRuntime.system()), System::nanoTime);
     private ClusterService service;
+    private ShardService shards;
+    private RaftParts parts;
     private RaftCluster cluster;
 
     private static Member member(String digit, int port) {
@@ -83,50 +87,51 @@ class RaftClusterTest {
                 GroupChannel.jgroups(NodeRuntime.system()),
                 SELF,
                 NodeIdFile.open(NodeRuntime.system().secureRandom(), dataFolder, "", ProtocolVersions.SUPPORTED),
+                new Watchdog(NodeRuntime.system(), () -> 0),
+                failures::add);
+        PublishedMessages.Sink noSubscribers = new PublishedMessages.Sink() {
+            @Override
+            public void published(byte[] channel, byte[] message) {}
+
+            @Override
+            public void publishedToShard(int slot, byte[] channel, byte[] message) {}
+        };
+        shards = new ShardService(
+                service,
                 databases.get(0),
                 new TombstoneBudget(),
+                new ShardService.StreamParts(
+                        ReplicationSettings.of(NodeRuntime.system()),
+                        () -> 0,
+                        command -> new byte[0][],
+                        NO_EFFECTS,
+                        noSubscribers),
+                new Broker(Relay.NONE),
                 () -> 0,
-                command -> new byte[0][],
-                NO_EFFECTS,
-                new PublishedMessages.Sink() {
-                    @Override
-                    public void published(byte[] channel, byte[] message) {}
-
-                    @Override
-                    public void publishedToShard(int slot, byte[] channel, byte[] message) {}
-                },
-                ReplicationSettings.of(NodeRuntime.system()),
-                new Watchdog(NodeRuntime.system(), () -> 0),
-                failures::add,
                 slot -> {});
     }
 
     private void open() throws IOException {
-        cluster = new RaftCluster(
+        parts = new RaftParts(
                 service,
                 databases,
-                Form.SHARDED,
-                parts -> new ShardedForm(
-                        parts,
-                        service.self().id(),
-                        service.replication().states(),
-                        ShardedForm.redirectionsOf(service),
-                        NO_EFFECTS,
-                        new SimulatedRules(),
-                        slot -> {}),
-                clock,
-                Duration.ofMillis(500),
+                GroupScheme.SLOT_RANGES,
                 folder,
-                List.of(),
-                () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5)),
-                null,
+                clock,
                 () -> new CommandTable(List.of()),
                 new PauseGate(),
                 new Watchdog(NodeRuntime.system(), () -> 0),
                 failures::add);
-        service.governBy(cluster);
-        cluster.membersChanged(List.of(SELF, OTHER));
-        cluster.resume();
+        cluster = new RaftCluster(
+                parts,
+                new ShardedForm(parts, shards, NO_EFFECTS, new SimulatedRules(), slot -> {}),
+                new RaftCluster.Settings(
+                        Duration.ofMillis(500),
+                        List.of(),
+                        () -> new PlacementSettings("", 1, 1, Duration.ofMinutes(5)),
+                        null));
+        parts.members.agreedOn(List.of(SELF, OTHER));
+        cluster.load();
     }
 
     /** Starts a node that leads all groups alone. */
@@ -160,11 +165,11 @@ class RaftClusterTest {
     private void receive(NodeId from, PeerSender.Kind kind, long mark, byte[] body) {
         ByteBuffer message = ByteBuffer.allocate(1 + Long.BYTES + body.length);
         message.put((byte) kind.ordinal()).putLong(mark).put(body);
-        cluster.received(from, message.array(), 0, message.capacity());
+        parts.messenger.received(from, message.array(), 0, message.capacity());
     }
 
     private boolean isElsewhere(int group) {
-        return service.isServedElsewhere(SlotGroups.first(group));
+        return shards.clientRouting().isElsewhere(SlotGroups.first(group));
     }
 
     @Test
@@ -217,7 +222,7 @@ class RaftClusterTest {
         NodeId newcomer = new NodeId("3".repeat(40)); // nobody has announced it yet
         MemberId leader = new MemberId(PeerTable.number(newcomer), 1);
         AtomicLong term = new AtomicLong(LATE_TERM);
-        SlotState slot = service.replication().states().of(0);
+        SlotState slot = shards.replication().states().of(0);
         await().until(() -> {
             Message heartbeat = new Message.Heartbeat(leader, self, term.incrementAndGet(), 0, 0, false);
             ByteBuffer packet = PacketCodec.encode(List.of(new GroupMessage(0, heartbeat)))[0];
@@ -231,10 +236,11 @@ class RaftClusterTest {
     @Test
     void aNodeCountsAsInSyncOnlyWhenItServesClients() throws IOException, InterruptedException {
         serve();
-        await().until(() -> cluster.replicaSets().size() == SlotGroups.GROUPS);
-        assertTrue(cluster.replicaSets().stream().allMatch(set -> set.inSync().isEmpty()));
+        await().until(() -> service.authority().replicaSets().size() == SlotGroups.GROUPS);
+        assertTrue(service.authority().replicaSets().stream()
+                .allMatch(set -> set.inSync().isEmpty()));
         cluster.markStarted();
-        await().until(() ->
-                cluster.replicaSets().stream().allMatch(set -> set.inSync().contains(SELF.id())));
+        await().until(() -> service.authority().replicaSets().stream()
+                .allMatch(set -> set.inSync().contains(SELF.id())));
     }
 }

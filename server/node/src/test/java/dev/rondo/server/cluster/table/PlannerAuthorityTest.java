@@ -9,7 +9,6 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.SimulatedBus;
 import dev.rondo.server.cluster.routing.ClientRouting;
-import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.TombstoneBudget;
 import java.util.List;
@@ -29,13 +28,16 @@ class PlannerAuthorityTest {
     private final SimulatedNode node = new SimulatedNode(self, new SimulatedBus(random), random, () -> 0);
     private final ClientRouting clientRouting =
             new ClientRouting(self, () -> node.table, node.replication.states(), (id, atNs) -> false, () -> 0);
-    private final SlotAuthority authority = new PlannerAuthority(
+    private final PlannerAuthority authority = new PlannerAuthority(
             NodeRuntime.system(),
             self.id(),
             node.replication,
             node.roles,
             new AwayMembers(new TombstoneBudget()),
             clientRouting,
+            new SlotInventoryCollector(node.replication),
+            new MemoryReporter(
+                    node.replication.states().keyspace(), node.replication.refusedSyncs(), () -> Long.MAX_VALUE),
             () -> node.table,
             next -> node.table = next);
 

@@ -155,7 +155,9 @@ class StaleReplicaTest {
         quiet(); // the request is lost
         bus.heal(first.id(), second.id());
         pass(200);
-        second.replication.publish(Ascii.bytes("channel"), Ascii.bytes("message")); // the primary detects the gap
+        second.replication
+                .messages()
+                .publish(Ascii.bytes("channel"), Ascii.bytes("message")); // the primary detects the gap
         pass(200);
         pass(200);
         second.roles.requestMissing();
@@ -166,7 +168,7 @@ class StaleReplicaTest {
     @Test
     void halfARecordIsForgottenWithTheNodeThatSentIt() {
         quiet();
-        first.replication.publish(Ascii.bytes("channel"), new byte[2000]);
+        first.replication.messages().publish(Ascii.bytes("channel"), new byte[2000]);
         first.stepAll();
         while (bus.deliverOne()) {}
         second.nextView = Set.of(second.member, third.member); // the first node does not know this view yet

@@ -109,7 +109,7 @@ class SlotStateTest {
         state.become(Phase.MERGING);
         state.serveNewBranch(new Term(2, self), true, 0);
 
-        assertEquals(isAcknowledged ? null : author, state.inheritedFrom());
+        assertEquals(isAcknowledged ? null : author, state.timeline().inheritedFrom());
     }
 
     @Test
@@ -122,6 +122,6 @@ class SlotStateTest {
         assertEquals(5, slot.position().sequence());
         assertTrue(slot.wasComplete());
         assertTrue(state.hasOldEntries());
-        assertTrue(state.isRequestOverdue(0, Long.MAX_VALUE));
+        assertTrue(state.sync().isRequestOverdue(0, Long.MAX_VALUE));
     }
 }

@@ -88,7 +88,9 @@ class QuarantineTest {
         }
     }
 
-    /** Starts a script before the replicas can ask for a repair of the key. The primary gives no answer while it runs. */
+    /**
+     * Starts a script before the replicas can ask for a repair of the key. The primary gives no answer while it runs.
+     */
     private void holdRepairsBack(Machine primary, String key) {
         String busy = besides(key, "busy");
         cluster.connect(primary).sendRaw("EVAL \"" + PlantedBugs.ENDLESS_LOOP + "\" 1 " + busy + "\r\n");

@@ -23,9 +23,8 @@ import dev.rondo.server.ManualRuntime;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.SimulatedRules;
 import dev.rondo.server.cluster.raft.ClusterClock;
-import dev.rondo.server.cluster.raft.RaftForm;
 import dev.rondo.server.cluster.raft.ReplicatedForm;
-import dev.rondo.server.cluster.raft.ShardedForm;
+import dev.rondo.server.cluster.raft.ShardedData;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointFolder;
 import dev.rondo.server.cluster.raft.checkpoint.CheckpointTransfers;
 import dev.rondo.server.cluster.raft.group.ServedGroups;
@@ -336,7 +335,7 @@ public final class MemoryCluster {
         Scripts scripts;
         SlotStates states;
         public RaftNode raft;
-        private RaftForm raftForm;
+        private ShardedData shards; // null in a replicated server
         private PeerTable peers;
         private CheckpointTransfers transfers;
         private Call call;
@@ -371,18 +370,20 @@ public final class MemoryCluster {
             CommandStats stats = new CommandStats(TABLE.size());
             Executor tasks = executor();
             GroupParts parts = createParts(tasks);
-            raftForm = form == Form.SHARDED
-                    ? new ShardedForm(
-                            parts,
-                            id,
-                            states,
-                            this,
-                            new Replayer(databases, () -> TABLE, stats)::apply,
-                            new SimulatedRules(),
-                            slot -> slotLeft.accept(slot))
-                    : new ReplicatedForm(
-                            parts, stats, scripts, new SimulatedRules(), ReplicatedForm.optionsFor(commitMode));
-            data = raftForm.data();
+            if (form == Form.SHARDED) {
+                shards = new ShardedData(
+                        parts,
+                        id,
+                        states,
+                        this,
+                        new Replayer(databases, () -> TABLE, stats)::apply,
+                        new SimulatedRules(),
+                        slot -> slotLeft.accept(slot));
+                data = shards.groups();
+            } else {
+                data = ReplicatedForm.newData(
+                        parts, stats, scripts, new SimulatedRules(), ReplicatedForm.optionsFor(commitMode));
+            }
             ledger = new CommitLedger(data.commits());
             commands = new CommandRunner(TABLE, databases, ledger);
             call = new Call(
@@ -415,7 +416,7 @@ public final class MemoryCluster {
             pauseGate = new PauseGate();
             scripts = new Scripts(runtime, () -> fail("no script runs"), false, () -> 0);
             states = PlainStates.of(databases.get(0));
-            peers = new PeerTable(id, SlotGroups.count(form), nowNs::get);
+            peers = new PeerTable(id, form == Form.SHARDED ? SlotGroups.GROUPS : 1, nowNs::get);
             transfers = new CheckpointTransfers(checkpoints, this::send, peers::node, nowNs::get, tasks, file -> true);
             return new GroupParts(
                     runtime,
@@ -462,7 +463,9 @@ public final class MemoryCluster {
 
         private void tick() {
             data.tick(raft, group -> awaitsVoter);
-            raftForm.tick();
+            if (shards != null) {
+                shards.transactions().tick();
+            }
             data.paused(hasFullDisk ? 1L << group() : 0);
             transfers.tick();
             wantsCheckpoint &= store.checkpoints() == storedCheckpoints;
@@ -491,7 +494,7 @@ public final class MemoryCluster {
                 switch (kind) {
                     case CHECKPOINT_REQUEST -> node.transfers.requested(id, body);
                     case CHECKPOINT_PART -> node.transfers.received(id, body);
-                    case TRANSACTION -> node.raftForm.received(id, body);
+                    case TRANSACTION -> node.shards.transactions().received(id, body);
                     default -> {
                         if (!dropsRepairRequests) {
                             node.data.repairRequested(id, body);

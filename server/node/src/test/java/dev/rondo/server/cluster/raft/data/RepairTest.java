@@ -11,7 +11,6 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.resp.Ascii;
 import java.nio.file.Path;
 import java.util.List;
@@ -69,8 +68,7 @@ class RepairTest {
         Slot slot = node.databases.get(database).slotOf(group.keyOf(key));
         slot.lock();
         try {
-            KeyState.put(
-                    slot,
+            slot.setState(
                     new Database(node.databases.get(database), database).keyOf(group.keyOf(key)),
                     value == null ? null : Ascii.bytes(value),
                     expireAtMs);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.proto.RaftProtos.ClockReading;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
 import dev.rondo.server.proto.RaftProtos.NodeStatus;
 import java.io.IOException;
 import java.util.Arrays;
@@ -37,10 +38,26 @@ class HeartbeatTest {
         assertSurvives(new Heartbeat("", null, List.of(), 0, List.of()));
         assertSurvives(new Heartbeat("cluster", MEMBER, List.of(), 1, List.of(led(0, 0))));
         List<Integer> departures = IntStream.range(0, SlotGroups.GROUPS).boxed().toList();
-        Heartbeat returning = new Heartbeat("cluster", MEMBER, List.of(), 0, departures, List.of(), List.of(), true);
+        Heartbeat returning = new Heartbeat(
+                "cluster",
+                MEMBER,
+                List.of(),
+                0,
+                departures,
+                List.of(),
+                List.of(),
+                NodeDetails.newBuilder().setStarting(true).build());
         assertSurvives(returning);
         List<Heartbeat.Seen> seen = List.of(new Heartbeat.Seen(-7, 0), new Heartbeat.Seen(Long.MAX_VALUE, 1L << 40));
-        assertSurvives(new Heartbeat("cluster", MEMBER, List.of(), 0, departures, List.of(led(3, 2)), seen, false));
+        assertSurvives(new Heartbeat(
+                "cluster",
+                MEMBER,
+                List.of(),
+                0,
+                departures,
+                List.of(led(3, 2)),
+                seen,
+                NodeDetails.getDefaultInstance()));
         assertEquals(MEMBER.after(63), returning.member(63));
         assertSurvives(new Heartbeat(
                 "cluster",

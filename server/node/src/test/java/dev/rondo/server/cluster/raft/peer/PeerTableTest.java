@@ -11,6 +11,8 @@ import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.server.cluster.raft.group.GroupStatus;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.proto.RaftProtos.NodeDetails;
+import dev.rondo.server.proto.RaftProtos.PlacementStatus;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -68,7 +70,14 @@ class PeerTableTest {
         peerTable.heard(
                 ONE,
                 new Heartbeat(
-                        "cluster", member(ONE), List.of(), 0, heartbeat(ONE).departures(), List.of(), seen, false));
+                        "cluster",
+                        member(ONE),
+                        List.of(),
+                        0,
+                        heartbeat(ONE).departures(),
+                        List.of(),
+                        seen,
+                        NodeDetails.getDefaultInstance()));
         assertTrue(peerTable.wasHeardAfter(ONE, beganNs));
         assertFalse(peerTable.wasHeardAfter(ONE, nowNs));
         assertTrue(peerTable.wasHeardAfter(TWO, beganNs));
@@ -114,7 +123,8 @@ class PeerTableTest {
     @Test
     void aNodeThatStillStartsIsNotReadyToLead() {
         Heartbeat loaded = new Heartbeat("cluster", member(ONE), List.of(), -1, List.of());
-        peerTable.heard(ONE, loaded.whileStarting());
+        peerTable.heard(
+                ONE, loaded.with(NodeDetails.newBuilder().setStarting(true).build()));
         assertEquals(List.of(member(ONE)), peerTable.loaded(5, MAX_AGE_NS));
         assertEquals(List.of(), peerTable.ready(5, MAX_AGE_NS));
         assertEquals(List.of(), peerTable.steady(5, MAX_AGE_NS));
@@ -139,7 +149,16 @@ class PeerTableTest {
         List<Integer> departures = new ArrayList<>(Collections.nCopies(SlotGroups.GROUPS, 0));
         departures.set(5, 2);
         peerTable.heard(
-                ONE, new Heartbeat("cluster", member(ONE), List.of(), -1, departures, List.of(), List.of(), false));
+                ONE,
+                new Heartbeat(
+                        "cluster",
+                        member(ONE),
+                        List.of(),
+                        -1,
+                        departures,
+                        List.of(),
+                        List.of(),
+                        NodeDetails.getDefaultInstance()));
         assertEquals(List.of(member(ONE)), peerTable.candidates(4, MAX_AGE_NS));
         assertEquals(List.of(member(ONE).after(2)), peerTable.candidates(5, MAX_AGE_NS));
         assertEquals(List.of(member(ONE).after(2)), peerTable.ready(5, MAX_AGE_NS));
@@ -206,7 +225,14 @@ class PeerTableTest {
         to.heard(
                 sender,
                 new Heartbeat(
-                        "", member(sender), List.of(), 0, departures, List.of(), from.seen(2 * MAX_AGE_NS), false));
+                        "",
+                        member(sender),
+                        List.of(),
+                        0,
+                        departures,
+                        List.of(),
+                        from.seen(2 * MAX_AGE_NS),
+                        NodeDetails.getDefaultInstance()));
     }
 
     private static Set<Long> numbers(NodeId... nodes) {
@@ -339,5 +365,20 @@ class PeerTableTest {
 
         assertEquals(0b01001, peerTable.groupsWithMajorityOf(Set.of(ONE, TWO)));
         assertEquals(0, peerTable.groupsWithMajorityOf(Set.of(ONE)));
+    }
+
+    @Test
+    void oneHeartbeatTellsThatANodeRetiresAndWhomItHasRemoved() {
+        long dead = PeerTable.number(TWO);
+        peerTable.heard(
+                ONE,
+                heartbeat(ONE)
+                        .with(NodeDetails.newBuilder()
+                                .setRetiring(true)
+                                .setPlacement(PlacementStatus.newBuilder().addRemoved(dead))
+                                .build()));
+
+        assertTrue(peerTable.isRetired(PeerTable.number(ONE)));
+        assertTrue(peerTable.isRetired(dead));
     }
 }

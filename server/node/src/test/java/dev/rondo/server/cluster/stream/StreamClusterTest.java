@@ -1,4 +1,4 @@
-package dev.rondo.server.cluster.status;
+package dev.rondo.server.cluster.stream;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +9,7 @@ import dev.rondo.server.cluster.table.SimulatedMembers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ReadinessTest {
+class StreamClusterTest {
     private final Member one = SimulatedMembers.member(1);
     private final Member two = SimulatedMembers.member(2);
 
@@ -21,12 +21,12 @@ class ReadinessTest {
 
     @Test
     void aMoveForBalanceIsNoObstacle() {
-        assertFalse(Readiness.isAnyoneLeaving(movingToOne(two, two)));
+        assertFalse(StreamCluster.isAnyoneLeaving(movingToOne(two, two)));
     }
 
     @Test
     void aLeavingNodeIsAnObstacleWhileItOwnsSlots() {
-        assertTrue(Readiness.isAnyoneLeaving(movingToOne(two.withWeight(0), two)));
-        assertFalse(Readiness.isAnyoneLeaving(movingToOne(two.withWeight(0), one)));
+        assertTrue(StreamCluster.isAnyoneLeaving(movingToOne(two.withWeight(0), two)));
+        assertFalse(StreamCluster.isAnyoneLeaving(movingToOne(two.withWeight(0), one)));
     }
 }

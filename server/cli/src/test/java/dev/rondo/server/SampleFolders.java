@@ -27,7 +27,9 @@ public final class SampleFolders {
             nodes.start(0, 1, 2);
             nodes.awaitWhole(0, 1, 2);
             fill(nodes, "{a}snapshot:");
-            send(nodes, "SET", "{a}causes a checkpoint", "x".repeat(9_000_000));
+            for (int i = 0; i < 8; i++) { // the logs must exceed 64 MB
+                send(nodes, "SET", "{a}causes a checkpoint", "x".repeat(9_000_000));
+            }
             for (int node = 0; node < 3; node++) {
                 Path checkpoints = folder.resolve("node" + node + "/raft/checkpoints");
                 eventually(() -> hasCheckpoint(checkpoints));

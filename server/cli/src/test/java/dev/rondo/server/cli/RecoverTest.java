@@ -1,5 +1,6 @@
 package dev.rondo.server.cli;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -76,7 +77,7 @@ class RecoverTest {
 
     @Test
     void aDamagedCheckpointNeedsAnotherFolderOrTheOperatorsConsent() throws IOException {
-        damage("node0/raft/checkpoints");
+        damage("node0/raft/checkpoints", "{a}snapshot:list");
         recover(1, "node0 --to-dir new", "No folder has the keys of 256 slots: 15360-15615.", "nothing was written");
         assertFalse(Files.exists(folder.resolve("new")));
         recover(0, "node0 --to-file part.rdb --allow-missing-slots", "keys are in", "No folder has the keys of 256");
@@ -91,7 +92,7 @@ class RecoverTest {
 
     @Test
     void aDamagedWalIsReadUpToTheDamageAndCountsForNoQuorum() throws IOException {
-        damage("node0/raft/log");
+        damage("node0/raft/log", "{a}log:list");
         assertFalse(recover(0, "node0 --to-dir new", "is damaged at offset", "keys are in")
                 .contains("Delete"));
         recover(0, "node0 node1 --to-file two.rdb", "112 keys", "writes may be missing in 16384 slots");
@@ -132,12 +133,13 @@ class RecoverTest {
         return output;
     }
 
-    private void damage(String subfolder) throws IOException {
+    /** Changes the name of a key wherever the files of a folder have it. */
+    private void damage(String subfolder, String key) throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve(subfolder))) {
-            Path file = files.findFirst().orElseThrow();
-            byte[] bytes = Files.readAllBytes(file);
-            bytes[bytes.length / 2] ^= 1;
-            Files.write(file, bytes);
+            for (Path file : files.toList()) {
+                Files.writeString(
+                        file, Files.readString(file, ISO_8859_1).replace(key, key.replace(':', ';')), ISO_8859_1);
+            }
         }
     }
 

@@ -80,7 +80,7 @@ public final class Quarantine {
 
     /**
      * Rejects a client's command that needs the value of a quarantined key. A request over several slots runs on
-     * copies, which have a count of their own, and may come from other nodes.
+     * copies. They may come from other nodes, and have a count of their own.
      */
     void check(Call call) {
         boolean hasAny = call.keyspace().memory().quarantined().keys() > 0;

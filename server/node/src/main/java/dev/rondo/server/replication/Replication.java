@@ -381,7 +381,7 @@ public final class Replication implements SlotHistory, StreamEndpoint {
     public void retainFollowers(Slot slot, List<Member> owners) {
         inSyncReplicas.retain(slot.index(), owners);
         if (!isAlone()) {
-            states.of(slot).chosenAmongMembers();
+            states.of(slot).timeline().chosenAmongMembers();
         }
         if (requiresConfirmation() && !slot.isOccupied()) {
             journal.completed(slot); // termOf changes when this node becomes alone, and when that ends
@@ -434,7 +434,7 @@ public final class Replication implements SlotHistory, StreamEndpoint {
 
     @Override
     public void lose(Slot slot, List<byte[]> keys) {
-        states.of(slot).markDamaged(self);
+        states.of(slot).timeline().markDamaged(self);
         journal.replaced(slot, 0, keys);
     }
 

@@ -2,6 +2,7 @@ package dev.rondo.compat.simulation.scenario;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -207,6 +208,13 @@ public final class Cluster {
     /** The data folder of a machine, as an operator sees it. Valid until the disk is wiped or loses its power. */
     public static Path folderOf(Machine node) {
         return node.disk().mount((operation, path, bytes) -> {}).files().getPath(Machine.FOLDER);
+    }
+
+    /** Lets the Raft log of a key grow until its checkpoint is due, after {@link Scenario#withShortLogs}. */
+    public void causeCheckpoint(String key) {
+        String padding = "{" + key + "}padding";
+        assertEquals(OK, route("SET", padding, "x".repeat(Scenario.SHORT_LOG_BYTES)));
+        assertEquals(Reply.integer(1), route("DEL", padding));
     }
 
     // ---- time ----

@@ -33,6 +33,8 @@ public final class Scenario implements AfterEachCallback {
 
     private static final Path TIMELINES = Path.of("target", "timelines");
 
+    static final int SHORT_LOG_BYTES = 1 << 20;
+
     private final Conditions conditions;
     private Simulation simulation;
 
@@ -49,6 +51,12 @@ public final class Scenario implements AfterEachCallback {
             simulation = new Simulation(Long.getLong("rondo.seed", 1), conditions);
         }
         return simulation;
+    }
+
+    /** Lets the nodes that start from now on write checkpoints early. See {@link Cluster#causeCheckpoint}. */
+    public Scenario withShortLogs() {
+        simulation().limit("checkpoint-log-bytes", SHORT_LOG_BYTES);
+        return this;
     }
 
     /** Starts a sharded cluster, and waits until it is whole. Each directive is a line of redis.conf. */

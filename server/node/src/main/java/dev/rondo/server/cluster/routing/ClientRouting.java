@@ -166,7 +166,7 @@ public final class ClientRouting {
 
     private @Nullable Member primary(int slot) {
         SlotTable now = table.get();
-        Member handedTo = states.of(slot).newOwner();
+        Member handedTo = states.of(slot).handover().newOwner();
         Member newOwner = handedTo == null ? news.servedBy(now, slot) : now.member(handedTo.id());
         return newOwner != null ? newOwner : now.primary(slot);
     }
@@ -259,11 +259,11 @@ public final class ClientRouting {
     /** The member that has taken the slot from this node since the newest table, if any. Needs no lock. */
     private @Nullable Member handedOverTo(int slot) {
         SlotState state = states.of(slot);
-        return state.phase() == Phase.HANDING_OVER ? null : state.newOwner();
+        return state.phase() == Phase.HANDING_OVER ? null : state.handover().newOwner();
     }
 
     /** Whether this node serves the slot after a handover that the table does not show yet. Needs no lock. */
     private boolean isTaken(int slot) {
-        return states.of(slot).takenEpoch() != 0 && states.of(slot).phase() == Phase.PRIMARY;
+        return states.of(slot).handover().takenEpoch() != 0 && states.of(slot).phase() == Phase.PRIMARY;
     }
 }

@@ -77,18 +77,19 @@ public final class SlotInventoryCollector {
             slot.lock();
             try {
                 assert states.isFound(state) : "regular tasks would not find slot " + i;
-                if (state.hasOldEntries() || state.isRestored()) {
+                if (state.hasOldEntries() || state.timeline().isRestored()) {
                     stale.set(i);
                 }
                 switch (state.phase()) {
                     case PRIMARY -> {
                         // A script may keep a slot here that the table has given to another node.
-                        boolean isReplaced = state.isPostponed() && state.takenEpoch() == 0;
+                        boolean isReplaced =
+                                state.isPostponed() && state.handover().takenEpoch() == 0;
                         hold(isReplaced ? unmerged : primary, state);
                         followers.add(slot);
                         if (onlyAcknowledged) {
-                            originFrom(i, isAlone ? state.inheritedFrom() : null);
-                            restored.set(i, state.isOnlyFromDisk());
+                            originFrom(i, isAlone ? state.timeline().inheritedFrom() : null);
+                            restored.set(i, state.timeline().isOnlyFromDisk());
                         }
                     }
                     case IN_SYNC -> addInSync(state);
@@ -121,10 +122,11 @@ public final class SlotInventoryCollector {
                 return;
             }
             // Other disks may have newer replicas. The planner compares those that are reported as restored.
-            if (state.isRestored() || areKept.getAsBoolean() && state.hasTerm()) {
+            if (state.timeline().isRestored()
+                    || areKept.getAsBoolean() && state.timeline().hasTerm()) {
                 restored.set(state.slot().index());
             }
-            if (!state.isRestored()) {
+            if (!state.timeline().isRestored()) {
                 holdReplica(outdated, state);
             }
         }

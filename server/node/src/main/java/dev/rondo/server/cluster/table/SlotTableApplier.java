@@ -191,10 +191,10 @@ public final class SlotTableApplier {
             beOwner(next, state, pendingWork);
             return;
         }
-        if (slot.isPrimary() && state.isTakenSince(next, self)) {
+        if (slot.isPrimary() && state.handover().isTakenSince(next, self)) {
             return; // the table was made before this node reported the handover
         }
-        state.decidedBy(next);
+        state.handover().decidedBy(next);
         if (primary != null && state.isAnswerDue(primary, nanoTime) && next.member(self) != null) {
             // The answer shows whether the new primary has taken the slot with all writes, or serves an older replica
             // since a failure. This node must merge only in the second case. Until then, its replica counts as
@@ -205,7 +205,7 @@ public final class SlotTableApplier {
         // This includes parked slots, because a failure may have promoted the new primary.
         boolean serving = slot.isServed();
         if (primary != null) {
-            state.newOwner(null);
+            state.handover().newOwner(null);
         }
         SlotReservation slotReservation = slot.slotReservation();
         state.isPostponed(serving && primary != null && slotReservation != null);
@@ -239,19 +239,19 @@ public final class SlotTableApplier {
     /** Applies a table that makes this node the primary of the slot. */
     private void beOwner(SlotTable next, SlotState state, PendingWork pendingWork) {
         Slot slot = state.slot();
-        state.decidedBy(next);
+        state.handover().decidedBy(next);
         state.isPostponed(false);
         if (slot.isPrimary()) {
             replication.retainFollowers(slot, next.owners(slot.index()));
             return;
         }
-        if (state.isHandedOverSince(next, self)) {
+        if (state.handover().isHandedOverSince(next, self)) {
             return;
         }
-        state.newOwner(null);
+        state.handover().newOwner(null);
         state.settle();
         if (state.phase() == Phase.HANDING_OVER || state.phase() != Phase.ABSENT && slot.wasComplete()) {
-            if (state.isRestored()) {
+            if (state.timeline().isRestored()) {
                 pendingWork.restored++;
             } else if (!slot.isInSync()) {
                 takenOutdated.increment();
@@ -260,7 +260,7 @@ public final class SlotTableApplier {
             replication.promote(slot, next.epoch());
             pendingWork.promoted++;
         } else if (next.isBorn(slot.index())) {
-            state.forgetPosition();
+            state.timeline().forgetPosition();
             replication.clear(slot); // at most the beginning of a full sync from a lost source
             replication.promote(slot, next.epoch());
             pendingWork.born++;
@@ -271,7 +271,7 @@ public final class SlotTableApplier {
 
     private void request(Map<NodeId, BitSet> requests, Member primary, SlotState state) {
         if (isStarting) {
-            state.requestLost();
+            state.sync().requestLost();
             return;
         }
         if (replication.refusedSyncs().contains(state.slot().index())) {
@@ -283,7 +283,7 @@ public final class SlotTableApplier {
             requests.computeIfAbsent(primary.id(), id -> new BitSet())
                     .set(state.slot().index());
         }
-        state.requested(nanoTime.getAsLong());
+        state.sync().requested(nanoTime.getAsLong());
     }
 
     /**
@@ -378,7 +378,7 @@ public final class SlotTableApplier {
         state.settle();
         state.hasOldEntries(!forGood); // first, because reports read this without the lock
         replication.detach(slot, Phase.ABSENT);
-        state.forgetPosition();
+        state.timeline().forgetPosition();
         if (forGood) {
             replication.clear(slot);
         }
@@ -401,7 +401,7 @@ public final class SlotTableApplier {
 
     /** Called when the new primary did not take the slot. The newest table counts again. */
     public void kept(Slot slot) {
-        states.of(slot).newOwner(null);
+        states.of(slot).handover().newOwner(null);
         SlotTable now = table.get();
         PendingWork pendingWork = new PendingWork(isSettled(now));
         apply(now, states.of(slot), pendingWork);
@@ -417,7 +417,7 @@ public final class SlotTableApplier {
         SlotState state = states.of(slot);
         return state.appliedEpoch() < now.epoch()
                 && now.isPrimary(self, slot.index())
-                && !state.isHandedOverSince(now, self);
+                && !state.handover().isHandedOverSince(now, self);
     }
 
     /** Applies the newest table to a slot that a script or a handover has kept from it, if the script has ended. */
@@ -511,8 +511,8 @@ public final class SlotTableApplier {
     private boolean isOverdue(SlotState state) {
         long nowNs = nanoTime.getAsLong();
         return switch (state.phase()) {
-            case MISSING, ORPHANED -> state.isRequestOverdue(nowNs, REQUEST_TIMEOUT_NS);
-            case SYNCING -> nowNs - state.lastPartAtNs() > FULL_SYNC_TIMEOUT_NS;
+            case MISSING, ORPHANED -> state.sync().isRequestOverdue(nowNs, REQUEST_TIMEOUT_NS);
+            case SYNCING -> nowNs - state.sync().lastPartAtNs > FULL_SYNC_TIMEOUT_NS;
             default -> false;
         };
     }

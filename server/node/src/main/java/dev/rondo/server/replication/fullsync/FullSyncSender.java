@@ -282,7 +282,7 @@ public final class FullSyncSender {
         boolean equal = numbersEqual && areBothEmpty && !slot.deletions().hasAny(); // else send the deletions
         SlotState state = states.of(slot);
         if (request.term() != null) {
-            equal = request.term().equals(state.term())
+            equal = request.term().equals(state.timeline().term())
                     && request.sequence() == slot.position().sequence();
             if (!equal) {
                 sendChangesOrRefuse(sync, state);
@@ -365,8 +365,8 @@ public final class FullSyncSender {
     }
 
     private void writePosition(SlotState state) {
-        record.number(Objects.requireNonNull(state.term()).epoch());
-        state.timelines().write(record);
+        record.number(Objects.requireNonNull(state.timeline().term()).epoch());
+        state.timeline().timelines().write(record);
         record.number(state.slot().position().sequence())
                 .number(state.slot().position().lastVersion());
     }

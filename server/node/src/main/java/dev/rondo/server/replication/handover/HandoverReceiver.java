@@ -121,12 +121,12 @@ public final class HandoverReceiver {
         slot.lock();
         try {
             state.settle();
-            wasTaken = state.wasTaken(oldOwner, number);
+            wasTaken = state.handover().wasTaken(oldOwner, number);
             if (!wasTaken) { // a repeated question does not show that the sender has taken the slot back
                 noteNewOwner(from, state);
                 isNews = !slot.isServed() && takeOver(from, state, sequence, epoch);
                 if (isNews) {
-                    state.taken(oldOwner, number, epoch);
+                    state.handover().taken(oldOwner, number, epoch);
                 }
             }
         } finally {
@@ -175,7 +175,7 @@ public final class HandoverReceiver {
             return false;
         }
         state.serve(new Term(epoch, self), nanoTime.getAsLong());
-        state.newOwner(null);
+        state.handover().newOwner(null);
         PeerStream back = streams.to(from);
         if (back != null) {
             inSyncReplicas.start(slot.index(), back, back.end());

@@ -245,11 +245,11 @@ public final class HandoverSender {
                     || newOwner.weight() == 0
                     || !now.isHandover(self, newOwner.id(), slot.index())
                     || !streams.isIncarnation(newOwner)
-                    || state.takenEpoch() > now.epoch()
+                    || state.handover().takenEpoch() > now.epoch()
                     || !follows(slot, stream)) {
                 return false;
             }
-            state.ask(newOwner, settings.runtime().nanoTime());
+            state.handover().ask(newOwner, settings.runtime().nanoTime());
             state.follow(Phase.HANDING_OVER, newOwner.id(), streams.life(newOwner.id()));
             state.nextTerm(new Term(now.epoch(), Identity.of(newOwner)));
             inSyncReplicas.stop(slot.index(), stream);

@@ -60,7 +60,7 @@ public final class MergeReceiver {
         slot.lock();
         try {
             if (slot.isPrimary() && !slot.isOccupied()) {
-                boolean isSuperseded = record.next() != 0 && state.includes(record.fixed(), record.number());
+                boolean isSuperseded = record.next() != 0 && state.timeline().includes(record.fixed(), record.number());
                 if (!isSuperseded && !takeOrCompare(slot, record)) {
                     refused.put(new Sender(from, slot.index()), Refusal.NO_MEMORY);
                 }

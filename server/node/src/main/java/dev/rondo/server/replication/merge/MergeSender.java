@@ -157,10 +157,11 @@ public final class MergeSender {
     private void beginEntries(RecordWriter record, Slot slot) {
         record.begin(RecordKind.MERGE_ENTRIES).number(slot.index());
         if (requiresConfirmation.getAsBoolean()) {
-            long sequence =
-                    states.of(slot).isOnlyFromDisk() ? 0 : slot.position().acknowledgedSequence();
+            long sequence = states.of(slot).timeline().isOnlyFromDisk()
+                    ? 0
+                    : slot.position().acknowledgedSequence();
             record.put((byte) 1)
-                    .fixed(states.of(slot).timelines().branchOf(sequence))
+                    .fixed(states.of(slot).timeline().timelines().branchOf(sequence))
                     .number(sequence);
         } else {
             record.put((byte) 0);

@@ -119,8 +119,8 @@ public final class ReplicaApplier {
      */
     public void streamBroken(SlotState state, NodeId to) {
         if (requests.isLost(state, to)) {
-            state.forgetRequest();
-            state.requestLost();
+            state.sync().forgetRequest();
+            state.sync().requestLost();
         }
     }
 
@@ -131,7 +131,7 @@ public final class ReplicaApplier {
     public void sourceGone(SlotState state, NodeId gone) {
         state.settle();
         if (requests.isAsked(state, gone)) {
-            state.forgetRequest();
+            state.sync().forgetRequest();
         }
         if (state.isFrom(gone) && state.phase() == Phase.SYNCING) {
             invalidate(state);
@@ -230,7 +230,7 @@ public final class ReplicaApplier {
                             doubtful.came(slot, key.key());
                         })
                         .tell(journal, slot);
-                state.updateReservation();
+                state.sync().updateReservation();
             }
             case SYNC_PIECE -> piece(from, state, record);
             case CONTINUE -> {
@@ -258,12 +258,12 @@ public final class ReplicaApplier {
             return;
         }
         partArrived(from, state);
-        state.arriving = state.arriving == null ? new ArrivingValue(types) : state.arriving;
-        ArrivingValue.Whole whole = state.arriving.add(record);
+        state.sync().arriving = state.sync().arriving == null ? new ArrivingValue(types) : state.sync().arriving;
+        ArrivingValue.Whole whole = state.sync().arriving.add(record);
         if (whole != null) {
-            state.arriving = null;
+            state.sync().arriving = null;
             KeyState.of(whole).applyTo(slot);
-            state.updateReservation();
+            state.sync().updateReservation();
             doubtful.came(slot, whole.key());
             journal.arrived(slot, whole.key());
         }
@@ -273,7 +273,7 @@ public final class ReplicaApplier {
     private void askAgain(NodeId from, SlotState state, long number) {
         if (requests.isNewest(state, number)) {
             requests.end(state);
-            state.nextForm = SyncRequest.Form.DIGEST;
+            state.sync().nextForm = SyncRequest.Form.DIGEST;
             BitSet one = new BitSet();
             one.set(state.slot().index());
             requestSync.accept(from, one);
@@ -285,7 +285,7 @@ public final class ReplicaApplier {
     /** Where a primary stands in the slot's history. The term is null if the primary is already gone. */
     private record Position(@Nullable Term term, TimelineHistory timelines, long sequence, long version) {
         void applyTo(SlotState state) {
-            state.position(term, timelines, sequence, version);
+            state.timeline().position(term, timelines, sequence, version);
         }
     }
 
@@ -331,7 +331,7 @@ public final class ReplicaApplier {
         try {
             begin.run();
         } finally {
-            state.reserve(room, primaryBytes); // after a fault too, so that the next phase releases it
+            state.sync().reserve(room, primaryBytes); // after a fault too, so that the next phase releases it
         }
         return true;
     }
@@ -355,7 +355,7 @@ public final class ReplicaApplier {
     }
 
     private void partArrived(NodeId from, SlotState state) {
-        state.lastPartAtNs = nanoTime.getAsLong();
+        state.sync().lastPartAtNs = nanoTime.getAsLong();
         requests.heard(from);
     }
 
@@ -445,7 +445,7 @@ public final class ReplicaApplier {
         }
         log.debug("Slot {} has changed since {} was asked for it", state.slot().index(), from.hex());
         requests.end(state);
-        state.nextForm = SyncRequest.Form.WHOLE;
+        state.sync().nextForm = SyncRequest.Form.WHOLE;
         invalidate(state);
         return false;
     }
@@ -561,7 +561,7 @@ public final class ReplicaApplier {
         log.warn("Slot {}: the replica differs from its primary, and will be compared", slot.index());
         doubtful.clear(slot);
         invalidate(state);
-        state.forgetPosition();
+        state.timeline().forgetPosition();
         slot.markInconsistent();
     }
 
@@ -583,7 +583,7 @@ public final class ReplicaApplier {
             invalidate(state);
             requests.end(state);
             state.slot().clear();
-            state.forgetPosition();
+            state.timeline().forgetPosition();
             journal.cleared(state.slot());
         }
     }

@@ -94,7 +94,7 @@ public final class SyncRequester {
 
     /** Whether the primary may still answer an earlier request for the slot, so that no new one is needed. */
     public boolean isPending(SlotState state, NodeId primary) {
-        PendingSyncRequest request = state.request;
+        PendingSyncRequest request = state.sync().request;
         if (request == null || request.isOver || !request.primary.equals(primary)) {
             return false;
         }
@@ -114,15 +114,15 @@ public final class SyncRequester {
      */
     @Nullable SyncRequest ask(SlotState state, NodeId primary) {
         Slot slot = state.slot();
-        state.forgetRequest();
+        state.sync().forgetRequest();
         PendingSyncRequest request = new PendingSyncRequest(slot, primary, lastNumber.incrementAndGet(), QUIET_NS);
-        state.request = request;
+        state.sync().request = request;
         request.sequence = slot.position().sequence();
         request.version = slot.position().lastVersion();
-        request.term = state.term();
+        request.term = state.timeline().term();
         request.sentAtNs = settings.runtime().nanoTime();
-        SyncRequest.Form form = state.nextForm;
-        state.nextForm = null;
+        SyncRequest.Form form = state.sync().nextForm;
+        state.sync().nextForm = null;
         if (slot.size() == 0) {
             return request.as(SyncRequest.Form.EMPTY);
         } else if (form == SyncRequest.Form.WHOLE) {
@@ -141,7 +141,7 @@ public final class SyncRequester {
      * answer it.
      */
     void end(SlotState state) {
-        PendingSyncRequest request = state.request;
+        PendingSyncRequest request = state.sync().request;
         if (request != null) {
             request.isOver = true;
         }
@@ -149,13 +149,13 @@ public final class SyncRequester {
 
     /** Whether the node was asked last, so that it may begin a full sync. */
     boolean isAsked(SlotState state, NodeId node) {
-        PendingSyncRequest request = state.request;
+        PendingSyncRequest request = state.sync().request;
         return request != null && request.primary.equals(node);
     }
 
     /** Whether the request may be lost because the stream to the node broke. */
     boolean isLost(SlotState state, NodeId node) {
-        PendingSyncRequest request = state.request;
+        PendingSyncRequest request = state.sync().request;
         return request != null
                 && !request.isOver
                 && request.primary.equals(node)
@@ -164,14 +164,14 @@ public final class SyncRequester {
 
     /** Whether this is the number of the newest request, and the request is still open. */
     boolean isNewest(SlotState state, long number) {
-        PendingSyncRequest request = state.request;
+        PendingSyncRequest request = state.sync().request;
         return request != null && !request.isOver && request.number == number;
     }
 
     /** Whether the slot has the same contents as at the time of the request. */
     boolean isUnchanged(SlotState state) {
         Slot slot = state.slot();
-        PendingSyncRequest request = state.request;
+        PendingSyncRequest request = state.sync().request;
         return request != null
                 && request.sequence == slot.position().sequence()
                 && request.version == slot.position().lastVersion();
@@ -179,7 +179,7 @@ public final class SyncRequester {
 
     /** The bucket of a key in the newest request's digest. */
     int bucketOf(SlotState state, byte[] key) {
-        PendingSyncRequest request = Objects.requireNonNull(state.request);
+        PendingSyncRequest request = Objects.requireNonNull(state.sync().request);
         return SlotDigest.bucketOf(request.number, key, request.buckets);
     }
 
@@ -196,7 +196,7 @@ public final class SyncRequester {
         for (Slot slot : slots) {
             slot.lock();
             try {
-                PendingSyncRequest request = states.of(slot).request;
+                PendingSyncRequest request = states.of(slot).sync().request;
                 if (request != null && !request.isOver && request.primary.equals(primary)) {
                     queue.waiting.add(request);
                 }

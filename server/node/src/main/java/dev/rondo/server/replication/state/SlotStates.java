@@ -71,14 +71,14 @@ public final class SlotStates {
 
     /** The slots that this node has handed over, is handing over or has taken over, until a table confirms it. */
     public BitSet inHandover() {
-        return inHandover.all(keyspace::slot, each -> of(each).isInHandover());
+        return inHandover.all(keyspace::slot, each -> of(each).handover().isInHandover());
     }
 
     /** Whether {@link #unsettled()} and {@link #inHandover()} find the state of a locked slot if they have to. */
     public boolean isFound(SlotState state) {
         int index = state.slot().index();
         return (state.isSettled() || unsettled.contains(index))
-                && (!state.isInHandover() || inHandover.contains(index));
+                && (!state.handover().isInHandover() || inHandover.contains(index));
     }
 
     public SlotState of(Slot slot) {
@@ -95,8 +95,10 @@ public final class SlotStates {
             return null;
         }
         if (termTexts[slot.index()] == null) {
-            Term term = of(slot).term();
-            termTexts[slot.index()] = term == null ? null : SlotHistoryCodec.of(term, of(slot).timelines());
+            Term term = of(slot).timeline().term();
+            termTexts[slot.index()] = term == null
+                    ? null
+                    : SlotHistoryCodec.of(term, of(slot).timeline().timelines());
         }
         return termTexts[slot.index()];
     }

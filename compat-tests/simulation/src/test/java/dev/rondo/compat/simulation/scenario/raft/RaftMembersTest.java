@@ -142,11 +142,11 @@ class RaftMembersTest {
 
     @Test
     void aNodeThatCannotWriteCheckpointsGivesItsLeadershipsAway() throws IOException {
-        Cluster cluster = scenario.sharded(Mode.RAFT, 2);
+        Cluster cluster = scenario.withShortLogs().sharded(Mode.RAFT, 2);
         Machine failing = cluster.node(0);
         Files.delete(folderOf(failing).resolve("raft/checkpoints"));
 
-        assertEquals(OK, cluster.route("SET", "k", "x".repeat(9 << 20)));
+        cluster.causeCheckpoint("k");
 
         cluster.eventually(() -> cluster.page(failing, "/ready").body().contains("disk is full or failing"));
         cluster.eventually(ofSeconds(1), () -> RaftGroups.ledBy(cluster, cluster.node(1)) == SlotGroups.GROUPS);

@@ -201,12 +201,7 @@ class QuarantineTest {
         }
         cluster.sleep(ofSeconds(1)); // the primary hears that they are not ready
 
-        primary.stop();
-        if (form == Form.SHARDED) { // a replicated server ends the script by itself
-            cluster.sleep(ofSeconds(3));
-            assertEquals(OK, cluster.ask(primary, "SCRIPT", "KILL"));
-        }
-        cluster.eventually(() -> !primary.isAlive());
+        cluster.stop(primary);
         assertEquals(length, cluster.route("STRLEN", "large"));
     }
 
@@ -215,8 +210,7 @@ class QuarantineTest {
         assertEquals(OK, cluster.route("BUG.ADD", key, Long.toString(PlantedBugs.UNLOADABLE)));
         Map<Machine, Long> written = new HashMap<>();
         cluster.nodes().forEach(node -> written.put(node, cluster.figure(node, "raft_checkpoints_written")));
-        assertEquals(OK, cluster.route("SET", besides(key, "padding"), "x".repeat(200_000)));
-        assertEquals(integer(1), cluster.route("DEL", besides(key, "padding")));
+        cluster.causeCheckpoint(key);
         cluster.nodes()
                 .forEach(node ->
                         cluster.eventually(() -> cluster.figure(node, "raft_checkpoints_written") > written.get(node)));
@@ -227,7 +221,7 @@ class QuarantineTest {
     @ParameterizedTest
     @EnumSource(names = {"REPLICATED", "SHARDED"})
     void aKeyThatDoesNotLoadIsRepairedIfAnotherNodeStillHasIt(Form form) {
-        scenario.simulation().limit("checkpoint-log-bytes", 100_000);
+        scenario.withShortLogs();
         start(form);
         writeAfterUnloadableCheckpoint("repaired");
         Machine replica = cluster.others(cluster.primaryOf("repaired")).get(0);

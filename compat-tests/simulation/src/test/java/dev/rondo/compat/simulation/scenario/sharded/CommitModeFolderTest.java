@@ -62,13 +62,13 @@ class CommitModeFolderTest {
 
     @Test
     void aNodeWithACheckpointThatIsCutShortDoesNotStart() throws IOException {
-        Cluster cluster = scenario.sharded(Mode.RAFT, 1);
+        Cluster cluster = scenario.withShortLogs().sharded(Mode.RAFT, 1);
         Machine node = cluster.node(0);
-        String large = "x".repeat(9 << 20);
-        assertEquals(OK, cluster.route("SET", "a", large));
+        assertEquals(OK, cluster.route("SET", "a", "1"));
+        cluster.causeCheckpoint("a");
         cluster.eventually(() -> !checkpoints(node).isEmpty());
         Path first = checkpoints(node).get(0);
-        assertEquals(OK, cluster.route("SET", "a", large));
+        cluster.causeCheckpoint("a");
         cluster.eventually(() -> !Files.exists(first)); // so the second one counts
         cluster.stop(node);
 

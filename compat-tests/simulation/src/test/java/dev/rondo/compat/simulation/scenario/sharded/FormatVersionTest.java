@@ -58,8 +58,8 @@ class FormatVersionTest {
 
     @Test
     void allFilesOfModeRaftHaveVersions() throws IOException {
-        Cluster cluster = fill(scenario.sharded(Mode.RAFT, 1));
-        assertEquals(OK, cluster.route("SET", "causes a checkpoint", "x".repeat(9 << 20)));
+        Cluster cluster = fill(scenario.withShortLogs().sharded(Mode.RAFT, 1));
+        cluster.causeCheckpoint("key");
         cluster.eventually(() -> filesOf(cluster.node(0)).stream()
                 .anyMatch(file -> file.toString().matches(".*/checkpoints/.*\\.rdb")));
 

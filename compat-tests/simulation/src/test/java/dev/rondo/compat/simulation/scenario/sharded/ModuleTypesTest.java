@@ -110,8 +110,14 @@ class ModuleTypesTest {
     @ParameterizedTest
     @CsvSource({"ASYNC, yes", "REPLICA, yes", "RAFT, no"})
     void aClusterMovesSavesAndReplicatesTheValuesBehindItsGateway(Mode mode, String appendOnly) throws Exception {
-        Cluster cluster = scenario.sharded(
-                mode, 2, "replicas 2", "appendonly " + appendOnly, "appendfsync always", "rebalance-slots 16384");
+        Cluster cluster = scenario.withShortLogs()
+                .sharded(
+                        mode,
+                        2,
+                        "replicas 2",
+                        "appendonly " + appendOnly,
+                        "appendfsync always",
+                        "rebalance-slots 16384");
         Machine first = cluster.node(0);
         samples.write(cluster.connect(first, Port.GATEWAY));
         Set<String> digests = digests(cluster);
@@ -143,9 +149,8 @@ class ModuleTypesTest {
         samples.check(cluster.connect(first, Port.GATEWAY));
     }
 
-    /** The log must be long for it. */
     private static void causeCheckpoint(Cluster cluster, Machine node) {
-        assertEquals(OK, cluster.route("SET", "{array}pad", "x".repeat(9 << 20)));
+        cluster.causeCheckpoint("array");
         cluster.eventually(() -> {
             try (Stream<Path> files = Files.list(fileOf(node, "raft/checkpoints"))) {
                 return files.anyMatch(file -> file.toString().endsWith(".rdb"));

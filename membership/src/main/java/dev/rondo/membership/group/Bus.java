@@ -231,7 +231,7 @@ final class Bus implements AutoCloseable {
     }
 
     /** The incarnation of a node that gets messages; null if the node is not in the view. */
-    @Nullable Identity life(NodeId node) {
+    @Nullable Identity identityOf(NodeId node) {
         return incarnations.get(node);
     }
 

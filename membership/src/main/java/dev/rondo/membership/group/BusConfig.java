@@ -179,7 +179,7 @@ public record BusConfig(
             boolean waitsForDisks,
             Set<NodeId> withdrawn,
             MemberStates states,
-            boolean isCalm) {
+            boolean isStable) {
         boolean reset = LostSlotPolicy.RESET
                 .name()
                 .equalsIgnoreCase(settings.text(ClusterSettings.LOST_SLOTS, lostSlots.name()));
@@ -192,7 +192,7 @@ public record BusConfig(
                 withdrawn,
                 states,
                 settings.waitsForReplicas(),
-                isCalm);
+                isStable);
     }
 
     private BusConfig with(Consumer<Draft> change) {

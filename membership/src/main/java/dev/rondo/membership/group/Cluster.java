@@ -96,7 +96,7 @@ public final class Cluster implements AutoCloseable {
 
     /** Whether a node is in the view. This can be true a moment before {@link #reachable} has it. */
     public boolean isInView(NodeId node) {
-        return bus.life(node) != null;
+        return bus.identityOf(node) != null;
     }
 
     /** The address at which the bus reaches a node; null if the node is not in the view. Never blocks. */
@@ -211,10 +211,10 @@ public final class Cluster implements AutoCloseable {
 
     /**
      * Notes that this node stood still for so long that the other nodes may have excluded it. The node asks them, and
-     * then calls {@link ClusterListener#standingClear}. Repeated calls are cheap until then.
+     * then calls {@link ClusterListener#membershipConfirmed}. Repeated calls are cheap until then.
      */
-    public void doubtMembership() {
-        membership.doubtMembership();
+    public void checkMembership() {
+        membership.checkMembership();
     }
 
     /**

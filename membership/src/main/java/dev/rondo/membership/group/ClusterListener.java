@@ -54,16 +54,16 @@ public interface ClusterListener {
     void refused(String sentence);
 
     /**
-     * Called when other nodes say that they have excluded this node. Until {@link #standingClear}, it should not act as
-     * a member. Also called by the thread that announces {@link NodeCondition#WITHDRAWN}, so it must not block.
+     * Called when other nodes say that they have excluded this node. Until {@link #membershipConfirmed}, it should not
+     * act as a member. Also called by the thread that announces {@link NodeCondition#WITHDRAWN}, so it must not block.
      */
-    void standingInDoubt();
+    void mayBeExcluded();
 
     /**
-     * Called when a doubt whether this node was excluded has ended. The node follows its newest table again. If there
+     * Called when the check whether this node was excluded has ended. The node follows its newest table again. If there
      * was a newer table, {@link #tableChanged} was called first.
      *
      * @param trueAtNs the time, by {@link System#nanoTime}, at which this was true
      */
-    void standingClear(long trueAtNs);
+    void membershipConfirmed(long trueAtNs);
 }

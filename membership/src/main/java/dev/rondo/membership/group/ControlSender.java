@@ -28,17 +28,17 @@ final class ControlSender implements AutoCloseable {
 
     /**
      * A queue to a member. Reliable messages wait for buffer space and must not hold up unreliable ones, which have
-     * their own lane.
+     * a queue of their own.
      */
-    private record Lane(Address to, boolean reliable) {}
+    private record Destination(Address to, boolean reliable) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(ControlSender.class);
 
     private final Outlet outlet;
-    /** Each lane has at most one running task, so the number of members limits the number of threads. */
+    /** Each destination has at most one running task, so the number of members limits the number of threads. */
     private final ExecutorService executor;
 
-    private final Map<Lane, EnumMap<KindCase, ControlMessage>> waiting = new ConcurrentHashMap<>();
+    private final Map<Destination, EnumMap<KindCase, ControlMessage>> waiting = new ConcurrentHashMap<>();
 
     ControlSender(Outlet outlet, String threadName) {
         this.outlet = outlet;
@@ -52,9 +52,9 @@ final class ControlSender implements AutoCloseable {
     /** Sends a message soon. Replaces a waiting message of the same kind to the same member. */
     void post(Address to, ControlMessage message, boolean isReliable) {
         KindCase kind = message.getKindCase();
-        Lane lane = new Lane(to, isReliable);
+        Destination destination = new Destination(to, isReliable);
         boolean[] first = new boolean[1];
-        waiting.compute(lane, (same, queued) -> {
+        waiting.compute(destination, (same, queued) -> {
             first[0] = queued == null;
             EnumMap<KindCase, ControlMessage> result = queued == null ? new EnumMap<>(KindCase.class) : queued;
             result.put(kind, message);
@@ -62,30 +62,30 @@ final class ControlSender implements AutoCloseable {
         });
         if (first[0]) {
             try {
-                executor.execute(() -> deliver(lane));
+                executor.execute(() -> deliver(destination));
             } catch (RejectedExecutionException e) {
-                waiting.remove(lane);
+                waiting.remove(destination);
                 LOG.debug("closed, not sent: {}", kind);
             } catch (Error e) { // no thread is available; later messages must not wait for this task
-                waiting.remove(lane);
+                waiting.remove(destination);
                 throw e;
             }
         }
     }
 
-    private void deliver(Lane lane) {
+    private void deliver(Destination destination) {
         try {
-            deliverAll(lane);
+            deliverAll(destination);
         } catch (RuntimeException | Error e) { // later messages must not wait for this task
-            waiting.remove(lane);
+            waiting.remove(destination);
             throw e;
         }
     }
 
-    private void deliverAll(Lane lane) {
+    private void deliverAll(Destination destination) {
         while (true) {
             EnumMap<KindCase, ControlMessage> batch = new EnumMap<>(KindCase.class);
-            waiting.computeIfPresent(lane, (same, queued) -> {
+            waiting.computeIfPresent(destination, (same, queued) -> {
                 batch.putAll(queued);
                 queued.clear();
                 return batch.isEmpty() ? null : queued;
@@ -93,23 +93,23 @@ final class ControlSender implements AutoCloseable {
             if (batch.isEmpty()) {
                 return;
             }
-            batch.forEach((kind, body) -> send(lane, kind, body));
+            batch.forEach((kind, body) -> send(destination, kind, body));
         }
     }
 
-    /** Never throws, because the task of a lane must not end while messages wait. */
-    private void send(Lane lane, KindCase kind, ControlMessage body) {
+    /** Never throws, because the task of a destination must not end while messages wait. */
+    private void send(Destination destination, KindCase kind, ControlMessage body) {
         try {
-            Message message = new BytesMessage(lane.to, body.toByteArray()).setFlag(Message.Flag.OOB);
-            if (!lane.reliable) {
+            Message message = new BytesMessage(destination.to, body.toByteArray()).setFlag(Message.Flag.OOB);
+            if (!destination.reliable) {
                 message.setFlag(Message.Flag.NO_RELIABILITY);
             }
             outlet.send(message);
         } catch (Exception e) {
             // The member has left or this node is closing. A view change follows.
-            LOG.debug("could not send {} to {}", kind, lane.to, e);
+            LOG.debug("could not send {} to {}", kind, destination.to, e);
         } catch (Error e) {
-            LOG.error("could not send {} to {}", kind, lane.to, e);
+            LOG.error("could not send {} to {}", kind, destination.to, e);
         }
     }
 

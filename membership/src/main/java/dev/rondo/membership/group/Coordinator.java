@@ -51,7 +51,7 @@ final class Coordinator {
     /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
     /** How long the view and the memory of the members must be steady before slots move to balance bytes. */
-    private static final long CALM_NS = 10_000_000_000L;
+    private static final long STABLE_NS = 10_000_000_000L;
 
     private static final long NS_PER_MS = 1_000_000;
     private static final long NS_PER_S = 1_000_000_000;
@@ -97,8 +97,8 @@ final class Coordinator {
     private Set<NodeId> withdrawn = Set.of();
     private Map<Identity, ClusterVersion> supported = Map.of();
     private long viewNs;
-    private long calmAtNs;
-    private boolean awaitsCalm; // whether the last plan knew sizes, and was too early to balance them
+    private long stableAtNs;
+    private boolean awaitsStability; // whether the last plan knew sizes, and was too early to balance them
     private long lastAskNs;
     private long lastTellNs;
     private boolean mustExplainWait;
@@ -163,7 +163,7 @@ final class Coordinator {
         viewId = newViewId;
         round = random.nextLong();
         viewNs = nowNs;
-        calmAtNs = nowNs + CALM_NS;
+        stableAtNs = nowNs + STABLE_NS;
         asked = false;
         planned = false;
         answered.clear();
@@ -222,7 +222,7 @@ final class Coordinator {
             return;
         }
         if (known != null && report.memory().hasJumpedSince(known.report.memory())) {
-            calmAtNs = nowNs + CALM_NS;
+            stableAtNs = nowNs + STABLE_NS;
         }
         reports.put(from, new Entry(report, number));
         if (report.table().epoch() > 0 && !isStranger(report)) {
@@ -281,10 +281,10 @@ final class Coordinator {
                 .with(settings);
         noteAwaiting(waitsForDisks, next);
         boolean someBehind = !planned && admitted.stream().anyMatch(r -> r.epoch() != newest.epoch());
-        boolean news = someBehind || next.isNewsAfter(newest) || !settings.equals(newest.settings());
+        boolean mustSend = someBehind || next.mustBeSentAfter(newest) || !settings.equals(newest.settings());
         planned = true;
         nextPlan.running(nowNs);
-        if (news) {
+        if (mustSend) {
             logAbsences(next);
             adopt(next);
             lastTellNs = nowNs;
@@ -302,11 +302,11 @@ final class Coordinator {
             return SlotTable.builder(0, members).states(states).build();
         }
         boolean complete = answered.size() == view.size();
-        boolean isCalm = nowNs - calmAtNs >= 0;
-        awaitsCalm =
-                !isCalm && admitted.stream().anyMatch(report -> report.memory().isKnown());
+        boolean isStable = nowNs - stableAtNs >= 0;
+        awaitsStability = !isStable
+                && admitted.stream().anyMatch(report -> report.memory().isKnown());
         return TablePlanner.plan(
-                0, base, admitted, config.planning(settings, complete, waitsForDisks, withdrawn, states, isCalm));
+                0, base, admitted, config.planning(settings, complete, waitsForDisks, withdrawn, states, isStable));
     }
 
     private void logAbsences(SlotTable next) {
@@ -406,8 +406,8 @@ final class Coordinator {
         if (isAwaiting) {
             idleNs = Math.min(idleNs, viewNs + diskWaitNs - nowNs);
         }
-        if (awaitsCalm) {
-            idleNs = Math.min(idleNs, calmAtNs - nowNs);
+        if (awaitsStability) {
+            idleNs = Math.min(idleNs, stableAtNs - nowNs);
         }
         for (AwayMember each : newest.away()) {
             long leftMs = each.sinceMs() + newest.settings().awayTimeoutMs() - wallClockMs.getAsLong();

@@ -252,8 +252,8 @@ final class Membership implements AutoCloseable {
         }
     }
 
-    void doubtMembership() {
-        if (membershipCheck.doubt()) {
+    void checkMembership() {
+        if (membershipCheck.request()) {
             wake();
         }
     }
@@ -514,9 +514,9 @@ final class Membership implements AutoCloseable {
         }
         if (question != null) {
             answeredRound = question.request().getRound();
-            boolean news =
+            boolean hasNewerTable =
                     question.request().getNewestEpoch() < coordinator.newest().epoch();
-            sendReport(question.from(), news ? coordinator.newest() : SlotTable.NONE);
+            sendReport(question.from(), hasNewerTable ? coordinator.newest() : SlotTable.NONE);
         } else if (nextReport.waitNs(nowNs) == 0) {
             sendReport(view.members().isEmpty() ? identity : view.members().get(0), SlotTable.NONE);
         }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges messages about who is still a member. It asks other nodes while the {@link MembershipStatus} of this node
- * is in doubt, answers their questions, and takes their notices. Incoming messages wait here for the membership thread,
- * the newest of each sender. That thread calls all methods except those marked for any thread.
+ * may be excluded, answers their questions, and takes their notices. Incoming messages wait here for the membership
+ * thread, the newest of each sender. That thread calls all methods except those marked for any thread.
  */
 final class MembershipCheck {
 
@@ -41,7 +41,7 @@ final class MembershipCheck {
     /** Members that said they have excluded this node, which the other nodes did not confirm. They may hear nobody. */
     private final Set<Identity> overruled = new HashSet<>();
 
-    private final Set<Identity> heardInDoubt = new HashSet<>();
+    private final Set<Identity> heardDuringCheck = new HashSet<>();
     private SlotTable withoutThisNode = SlotTable.NONE;
 
     /** Sends messages to nodes inside or outside the view. */
@@ -62,14 +62,14 @@ final class MembershipCheck {
     // ---- any thread ----
 
     /** Called when this node stood still; returns false if that is already known. */
-    boolean doubt() {
+    boolean request() {
         return !stalled.getAndSet(true);
     }
 
-    /** Sets whether this node has asked the others to go on without it. Its standing is in doubt from then on. */
+    /** Sets whether this node has asked the others to go on without it. It counts as excluded from then on. */
     void withdrawn(boolean yes) {
         if (!isWithdrawn.getAndSet(yes) && yes) {
-            listener.standingInDoubt();
+            listener.mayBeExcluded();
         }
     }
 
@@ -86,7 +86,7 @@ final class MembershipCheck {
 
     // ---- the membership thread ----
 
-    /** Whether this node has no reason to doubt its view. */
+    /** Whether this node has no reason to check its view. */
     boolean isSure() {
         return membershipStatus.state() == MembershipStatus.State.SURE;
     }
@@ -106,7 +106,7 @@ final class MembershipCheck {
     }
 
     /**
-     * Answers questions of other nodes, and continues with this node's own doubt.
+     * Answers questions of other nodes, and continues with this node's own check.
      *
      * @param view the members of the view
      * @param epoch the epoch of the table that this node follows
@@ -123,14 +123,14 @@ final class MembershipCheck {
         List<Identity> others =
                 view.stream().filter(each -> !each.id().equals(self.id())).toList();
         Map<Identity, ControlCodec.MembershipStatus> heard = ControlInbox.drain(words);
-        beginDoubt(others, heard.keySet(), epoch, nowNs);
+        beginCheck(others, heard.keySet(), epoch, nowNs);
         heard.forEach((from, word) -> {
             if (word.table().epoch() != 0 && !isWithdrawn.get()) { // joining anew would not help a withdrawn node
                 merging.heard(from, word.table().members().size(), nowNs);
             }
             if (membershipStatus.excluded(from, word.table().epoch(), nowNs)) {
                 withoutThisNode = word.table().epoch() > withoutThisNode.epoch() ? word.table() : withoutThisNode;
-                heardInDoubt.add(from);
+                heardDuringCheck.add(from);
             }
         });
         ControlInbox.drain(answers).forEach((from, answer) -> {
@@ -142,7 +142,7 @@ final class MembershipCheck {
             follow.accept(withoutThisNode);
         }
         if (step.decided()) {
-            endDoubt(step);
+            endCheck(step);
         }
         ControlMessage question = ControlCodec.membershipQuery(nowNs, epoch);
         step.ask().forEach(each -> post.post(each, question));
@@ -156,37 +156,37 @@ final class MembershipCheck {
     }
 
     /**
-     * Starts a doubt if this node stood still, or if a member of the view says that it has excluded this node. Notices
+     * Starts a check if this node stood still, or if a member of the view says that it has excluded this node. Notices
      * from outside the view are ignored: those nodes had separated from this one before.
      */
-    private void beginDoubt(List<Identity> others, Set<Identity> heard, long epoch, long nowNs) {
+    private void beginCheck(List<Identity> others, Set<Identity> heard, long epoch, long nowNs) {
         boolean dropped =
                 isSure() && others.stream().anyMatch(each -> heard.contains(each) && !overruled.contains(each));
         boolean stoodStill = stalled.getAndSet(false);
         if (dropped) {
             LOG.warn("another node says that this one is not in its view any more; asking who serves its slots");
-            listener.standingInDoubt();
+            listener.mayBeExcluded();
         }
         if (stoodStill || dropped) {
             if (isSure()) {
-                heardInDoubt.clear();
+                heardDuringCheck.clear();
                 withoutThisNode = SlotTable.NONE;
             }
-            membershipStatus.doubt(others, epoch, nowNs);
+            membershipStatus.beginCheck(others, epoch, nowNs);
         }
     }
 
-    private void endDoubt(MembershipStatus.Step step) {
+    private void endCheck(MembershipStatus.Step step) {
         switch (step.decision()) {
             case CONFIRMED -> {
                 LOG.warn("this node is a member as before and goes on");
-                overruled.addAll(heardInDoubt);
+                overruled.addAll(heardDuringCheck);
             }
             case REPLACED -> LOG.warn("this node was replaced and follows the table of those who went on without it");
             case ALONE -> LOG.warn("nobody says what became of this node; it goes on alone");
-            case NONE -> throw new IllegalArgumentException("no doubt has ended");
+            case NONE -> throw new IllegalArgumentException("no check has ended");
         }
-        listener.standingClear(step.trueAtNs());
+        listener.membershipConfirmed(step.trueAtNs());
     }
 
     private void answer(Identity from, MembershipQuery question, boolean member, SlotTable newest) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether this node is still a member of the cluster. A process that stood still (a stopped process or machine,
- * a long garbage collection) may have been replaced, and its own view and table do not show it. In doubt, the node asks
+ * a long garbage collection) may have been replaced, and its own view and table do not show it. To check, the node asks
  * all other nodes. It continues when one of these is true:
  *
  * <ul>
@@ -49,7 +49,7 @@ final class MembershipStatus {
         /** Nothing contradicts the view. */
         SURE,
         /** This node may have been replaced, and asks the other nodes. */
-        DOUBTED,
+        UNCONFIRMED,
         /** This node was replaced, and waits until it is in a common view again. */
         REPLACED
     }
@@ -63,7 +63,7 @@ final class MembershipStatus {
      */
     private record Answer(boolean member, long epoch, long askedAtNs) {}
 
-    /** How a doubt has ended in a step. */
+    /** How a check has ended in a step. */
     enum Decision {
         NONE,
         /** This node is still a member. */
@@ -78,7 +78,7 @@ final class MembershipStatus {
      * What to do now.
      *
      * @param ask the nodes to ask
-     * @param decision how a doubt has ended in this step, if it has
+     * @param decision how a check has ended in this step, if it has
      * @param trueAtNs the time at which the decision was true
      * @param waitNs maximum time until the next call
      */
@@ -124,8 +124,8 @@ final class MembershipStatus {
      * @param others the other members of its view, which are all asked
      * @param epoch the epoch of the table that this node follows
      */
-    void doubt(Collection<Identity> others, long epoch, long nowNs) {
-        if (state == State.DOUBTED) {
+    void beginCheck(Collection<Identity> others, long epoch, long nowNs) {
+        if (state == State.UNCONFIRMED) {
             return;
         }
         if (state == State.SURE) {
@@ -134,7 +134,7 @@ final class MembershipStatus {
         }
         asked.addAll(others);
         answers.clear();
-        state = State.DOUBTED;
+        state = State.UNCONFIRMED;
         beganNs = nowNs;
         sinceNs = nowNs;
         noticeEpoch = 0;
@@ -197,7 +197,7 @@ final class MembershipStatus {
             return NOTHING;
         }
         asked.addAll(others);
-        if (state == State.DOUBTED) {
+        if (state == State.UNCONFIRMED) {
             Answer replacement = replacement(epoch);
             if (replacement != null || isReplacedByNotice(epoch, nowNs)) {
                 return replaced(replacement == null ? nowNs : replacement.askedAtNs, nowNs);
@@ -228,7 +228,7 @@ final class MembershipStatus {
     }
 
     private Step sure(Decision decision, long trueAtNs) {
-        boolean becameUncertain = state == State.DOUBTED;
+        boolean becameUncertain = state == State.UNCONFIRMED;
         state = State.SURE;
         return new Step(Set.of(), becameUncertain ? decision : Decision.NONE, trueAtNs, Long.MAX_VALUE);
     }

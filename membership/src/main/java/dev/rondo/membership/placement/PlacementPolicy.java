@@ -76,7 +76,7 @@ final class PlacementPolicy {
             Assignment after = HashRing.assign(before, Assignment.ofRuns(runs, stale), weighted(), config.replicas());
             next = new Placement(shares, SlotMap.of(refined(after)::owners));
         }
-        boolean mayBalance = (!isCurrent || config.isCalm() && !newest.hasMoves())
+        boolean mayBalance = (!isCurrent || config.isStable() && !newest.hasMoves())
                 && !config.states().isAnyoneExpectedBack()
                 && shares.stream().allMatch(share -> share.limitBytes() > 0);
         return mayBalance ? new Placement(next.shares(), ByteBalance.even(shares, next.places(), sizes)) : next;

@@ -57,7 +57,8 @@ public final class TablePlanner {
      * @param withdrawn nodes that are stuck and still have their data; only a replica in sync replaces it
      * @param states the nodes that are stopping, unfit or away, from {@link AwayPolicy}
      * @param needsReplica whether writes wait for a replica, so that a slot without one gets a stand-in at once
-     * @param isCalm whether the members and their limits have been the same for a while, so that bytes may be balanced
+     * @param isStable whether the members and their limits have been the same for a while, so that bytes may be
+     *     balanced
      */
     public record Config(
             int replicas,
@@ -68,7 +69,7 @@ public final class TablePlanner {
             Set<NodeId> withdrawn,
             MemberStates states,
             boolean needsReplica,
-            boolean isCalm) {
+            boolean isStable) {
         /** The goals while no node has withdrawn or is expected back. */
         public Config(
                 int replicas, LostSlotPolicy lostSlots, int maxMovingSlots, boolean isComplete, boolean waitsForDisks) {
@@ -90,7 +91,7 @@ public final class TablePlanner {
         }
 
         /** The same with other values for the last three components. */
-        Config with(MemberStates states, boolean needsReplica, boolean isCalm) {
+        Config with(MemberStates states, boolean needsReplica, boolean isStable) {
             return new Config(
                     replicas,
                     lostSlots,
@@ -100,7 +101,7 @@ public final class TablePlanner {
                     withdrawn,
                     states,
                     needsReplica,
-                    isCalm);
+                    isStable);
         }
     }
 

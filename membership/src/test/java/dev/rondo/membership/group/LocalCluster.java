@@ -136,10 +136,10 @@ final class LocalCluster implements AutoCloseable {
         }
 
         @Override
-        public void standingInDoubt() {}
+        public void mayBeExcluded() {}
 
         @Override
-        public void standingClear(long trueAtNs) {
+        public void membershipConfirmed(long trueAtNs) {
             doubtsEnded.incrementAndGet();
         }
     }

@@ -31,7 +31,7 @@ class MembershipStatusTest {
     }
 
     private void doubt() {
-        membershipStatus.doubt(OTHERS, EPOCH, nowNs);
+        membershipStatus.beginCheck(OTHERS, EPOCH, nowNs);
     }
 
     private void answered(Identity from, boolean member, long epoch) {
@@ -147,8 +147,8 @@ class MembershipStatusTest {
     @Test
     void aReplacedNodeThatStandsStillAgainIsReplacedStill() {
         aNewerTableMadeWithoutThisNodeReplacesIt();
-        membershipStatus.doubt(OTHERS, EPOCH + 1, nowNs);
-        assertEquals(MembershipStatus.State.DOUBTED, membershipStatus.state());
+        membershipStatus.beginCheck(OTHERS, EPOCH + 1, nowNs);
+        assertEquals(MembershipStatus.State.UNCONFIRMED, membershipStatus.state());
         answered(SECOND, false, EPOCH + 1);
         assertTrue(step(EPOCH + 1).decided());
         assertEquals(MembershipStatus.State.REPLACED, membershipStatus.state());
@@ -173,7 +173,7 @@ class MembershipStatusTest {
 
     @Test
     void aNodeAloneInItsViewHasNobodyToAsk() {
-        membershipStatus.doubt(List.of(), EPOCH, nowNs);
+        membershipStatus.beginCheck(List.of(), EPOCH, nowNs);
         assertTrue(membershipStatus.step(List.of(), EPOCH, nowNs).decided());
     }
 

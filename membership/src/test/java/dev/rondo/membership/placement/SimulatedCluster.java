@@ -291,7 +291,7 @@ public final class SimulatedCluster {
         MemberStates states = AwayPolicy.next(newest, lastReports.values(), awayTimeoutMs, nowMs);
         SlotTable next =
                 TablePlanner.plan(++epoch, newest, lastReports.values(), config.with(states, needsReplica, true));
-        if (next.isNewsAfter(newest)) {
+        if (next.mustBeSentAfter(newest)) {
             live.stream()
                     .filter(node -> node.limitBytes > 0 && !node.evicts)
                     .forEach(node -> checkWatermark(node, next));

@@ -42,7 +42,7 @@ class UnconfirmedReadsTest {
 
     private record RefusedRead(int slot) implements PendingCommit {
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             return true;
         }
 

@@ -96,13 +96,13 @@ public final class BrokenNode {
         }
 
         @Override
-        public void standingInDoubt() {
-            whole.standingInDoubt();
+        public void mayBeExcluded() {
+            whole.mayBeExcluded();
         }
 
         @Override
-        public void standingClear(long trueAtNs) {
-            whole.standingClear(trueAtNs);
+        public void membershipConfirmed(long trueAtNs) {
+            whole.membershipConfirmed(trueAtNs);
         }
     }
 }

@@ -340,7 +340,7 @@ public final class SlotTable {
      * Whether the members need this table although they have the previous one. A slot that starts empty is news even
      * with the same owners: its primary has no data, and serves the slot only when it learns this.
      */
-    public boolean isNewsAfter(SlotTable previous) {
+    public boolean mustBeSentAfter(SlotTable previous) {
         return !sameOwners(previous) || born.stream().anyMatch(slot -> !previous.isBorn(slot));
     }
 

@@ -62,7 +62,7 @@ public interface CommitMode {
 
     /**
      * Runs a transaction that watches a key of one slot and writes to another one, also if {@link #transactions}
-     * returns null. Null if the mode {@linkplain #allowsStrayWrites allows stray writes}.
+     * returns null. Null if the mode {@linkplain #allowsWritesToOtherSlots allows stray writes}.
      */
     default @Nullable SlotTransactions transactionsForWatches() {
         return null;
@@ -73,7 +73,7 @@ public interface CommitMode {
      * Each slot is committed by itself. So one write could last without the other one, or rest on the outdated keys of
      * a slot that has a new primary. A mode that promises "all or nothing" must not allow this.
      */
-    default boolean allowsStrayWrites() {
+    default boolean allowsWritesToOtherSlots() {
         return true;
     }
 

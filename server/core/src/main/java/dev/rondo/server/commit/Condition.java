@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The commits that some replies wait for together. Confined to one thread, which must not hold a slot's lock when it
- * creates or reconsiders the condition.
+ * creates or reevaluates the condition.
  */
 public final class Condition {
     private final List<PendingCommit> commits;
@@ -33,7 +33,7 @@ public final class Condition {
     }
 
     /** Like {@link #decide}, but also looks at changed circumstances, and decides each commit that it can. */
-    public boolean reconsider() {
+    public boolean reevaluate() {
         for (int i = decided; i < commits.size(); i++) {
             if (commits.get(i).isDecided(true) && i == decided) {
                 decided++;

@@ -24,10 +24,10 @@ public interface PendingCommit {
     /**
      * Whether further waiting would change nothing.
      *
-     * @param reconsiders whether to look at changed circumstances too, such as the loss of a replica. That can take
+     * @param reevaluates whether to look at changed circumstances too, such as the loss of a replica. That can take
      *     the lock of a slot
      */
-    boolean isDecided(boolean reconsiders);
+    boolean isDecided(boolean reevaluates);
 
     boolean isConfirmed();
 

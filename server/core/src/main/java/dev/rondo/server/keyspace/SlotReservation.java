@@ -31,7 +31,7 @@ public interface SlotReservation {
     void forget(Runnable retry);
 
     /** Asks the script to end, if it can, because the node is about to lose the slot. */
-    void hurry();
+    void askToEnd();
 
     /** Retries the requests that wait, because the slot was {@linkplain Slot#displace taken} from the script. */
     void releaseWaiting();

@@ -27,7 +27,7 @@ public final class IdleScript implements CommandGroup {
     }
 
     @Override
-    public void hurry() {}
+    public void askToEnd() {}
 
     @Override
     public boolean isOverdue() {

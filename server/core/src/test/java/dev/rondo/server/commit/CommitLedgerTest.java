@@ -43,7 +43,7 @@ class CommitLedgerTest {
         }
 
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             checks++;
             return isDecided;
         }
@@ -103,7 +103,7 @@ class CommitLedgerTest {
         commits.get(2).confirm();
         assertFalse(condition.decide());
         assertEquals(List.of(1, 1, 0), commits.stream().map(each -> each.checks).toList());
-        assertFalse(condition.reconsider());
+        assertFalse(condition.reevaluate());
         assertEquals(List.of(1, 2, 1), commits.stream().map(each -> each.checks).toList());
         commits.get(1).confirm();
         assertTrue(condition.decide());

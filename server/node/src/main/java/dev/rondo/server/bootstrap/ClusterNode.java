@@ -71,7 +71,7 @@ abstract class ClusterNode implements NodeForm {
                                 config,
                                 core.folder(),
                                 core.scripts,
-                                news -> core.logLibrary(news, news.version())),
+                                announcement -> core.logLibrary(announcement, announcement.version())),
                         ClusterState::close);
     }
 
@@ -201,7 +201,7 @@ abstract class ClusterNode implements NodeForm {
         long beganAtNs = core.runtime.nanoTime();
         long timeoutMs = isOrderly ? config.get(Config.LEAVE_TIMEOUT) * MS_PER_S : 0;
         return List.of(
-                cluster::stopJoining, core.scripts::hurry, () -> handOver(listener, timeoutMs, isOrderly), () -> {
+                cluster::stopJoining, core.scripts::killOverdue, () -> handOver(listener, timeoutMs, isOrderly), () -> {
                     long usedMs = TimeUnit.NANOSECONDS.toMillis(core.runtime.nanoTime() - beganAtNs);
                     listener.finish(Math.max(LAST_REPLIES_TIMEOUT_MS, stopBudgetMs() - usedMs));
                 });

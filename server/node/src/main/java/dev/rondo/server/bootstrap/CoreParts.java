@@ -102,9 +102,13 @@ final class CoreParts {
     }
 
     /** Appends a change of a function library to the log, in a cluster with its version. */
-    void logLibrary(LibraryAnnouncement news, long version) {
-        storage.aof().library(Ascii.bytes(news.name()), version, news.isDeletion() ? null : news.code());
-        feed.append(news);
+    void logLibrary(LibraryAnnouncement announcement, long version) {
+        storage.aof()
+                .library(
+                        Ascii.bytes(announcement.name()),
+                        version,
+                        announcement.isDeletion() ? null : announcement.code());
+        feed.append(announcement);
     }
 
     /** Holds writes back while the disk is too slow for them. */

@@ -107,7 +107,7 @@ abstract class ShardedNode extends ClusterNode {
 
     @Override
     public void skipHandover() {
-        leave.hurry();
+        leave.skipWaits();
     }
 
     /** Also sends the clients to the new primaries. */

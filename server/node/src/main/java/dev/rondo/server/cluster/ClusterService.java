@@ -380,13 +380,13 @@ public final class ClusterService implements AutoCloseable {
         }
 
         @Override
-        public void standingInDoubt() {
-            listeners.forEach(MembershipListener::standingInDoubt);
+        public void mayBeExcluded() {
+            listeners.forEach(MembershipListener::mayBeExcluded);
         }
 
         @Override
-        public void standingClear(long trueAtNs) {
-            listeners.forEach(each -> each.standingClear(trueAtNs));
+        public void membershipConfirmed(long trueAtNs) {
+            listeners.forEach(each -> each.membershipConfirmed(trueAtNs));
         }
     }
 }

@@ -24,9 +24,9 @@ public interface MembershipListener {
     /** See {@link ClusterListener#suspected}. */
     default void suspected(Set<Identity> members) {}
 
-    /** See {@link ClusterListener#standingInDoubt}. */
-    default void standingInDoubt() {}
+    /** See {@link ClusterListener#mayBeExcluded}. */
+    default void mayBeExcluded() {}
 
-    /** See {@link ClusterListener#standingClear}. */
-    default void standingClear(long trueAtNs) {}
+    /** See {@link ClusterListener#membershipConfirmed}. */
+    default void membershipConfirmed(long trueAtNs) {}
 }

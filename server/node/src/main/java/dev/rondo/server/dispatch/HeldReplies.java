@@ -118,7 +118,7 @@ final class HeldReplies {
         long deadlineNs = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(rules.timeoutMs());
         Batch batch = new Batch(connection, condition, commits, written, reply.pieces(), deadlineNs);
         isWaiting = true; // set before the check, so that progress() reacts to later acknowledgements
-        if (!condition.reconsider() || batch.waitsForOrder()) {
+        if (!condition.reevaluate() || batch.waitsForOrder()) {
             stats.held.increment();
             waiting.add(batch);
             alarm();
@@ -166,9 +166,9 @@ final class HeldReplies {
     /**
      * Releases the replies that no longer have to wait.
      *
-     * @param reconsidering whether to consider the present replicas of the slots too, not only acknowledgements
+     * @param reevaluating whether to consider the present replicas of the slots too, not only acknowledgements
      */
-    private void look(boolean reconsidering) {
+    private void look(boolean reevaluating) {
         if (waiting.isEmpty()) {
             return;
         }
@@ -181,7 +181,7 @@ final class HeldReplies {
                 continue; // the client is gone
             }
             try {
-                if (isOver(batch, reconsidering, nowNs)) {
+                if (isOver(batch, reevaluating, nowNs)) {
                     batch.settle();
                     free.add(batch.connection);
                 } else {
@@ -203,8 +203,8 @@ final class HeldReplies {
         }
     }
 
-    private static boolean isOver(Batch batch, boolean reconsidering, long nowNs) {
-        boolean decided = reconsidering ? batch.condition.reconsider() : batch.condition.decide();
+    private static boolean isOver(Batch batch, boolean reevaluating, long nowNs) {
+        boolean decided = reevaluating ? batch.condition.reevaluate() : batch.condition.decide();
         return decided && !batch.waitsForOrder() || nowNs - batch.deadlineNs >= 0;
     }
 
@@ -273,7 +273,7 @@ final class HeldReplies {
          */
         boolean settle() {
             settled = true;
-            condition.reconsider();
+            condition.reevaluate();
             ReplyWriter out = null;
             int done = 0;
             for (Reply each : spans) {

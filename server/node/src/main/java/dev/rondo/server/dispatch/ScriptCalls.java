@@ -174,7 +174,7 @@ final class ScriptCalls implements ScriptHost {
         if (spec.writesWholeKeyspace()
                 && client.transaction().isWatching()
                 && client.isInTransaction()
-                && !node.commitMode().allowsStrayWrites()) {
+                && !node.commitMode().allowsWritesToOtherSlots()) {
             return STRAY_WRITE;
         }
         if (spec.writesWholeKeyspace() && home != null && client.fence().isUp()) {
@@ -198,7 +198,8 @@ final class ScriptCalls implements ScriptHost {
         if (!node.commitMode().mayFlush(spec.wholeSlotsWritten(node.databases().get(0), command))) {
             return "-" + Errors.NOT_ENOUGH_REPLICAS;
         }
-        if (spec.is(Flag.DENYOOM) && (!mayGrow || !node.databases().memory().policy().mayScriptsGrow())) {
+        if (spec.is(Flag.DENYOOM)
+                && (!mayGrow || !node.databases().memory().policy().mayScriptsGrow())) {
             return "-" + Errors.OUT_OF_MEMORY;
         }
         mayGrow |= spec.is(Flag.WRITE); // a script that has begun to write may finish
@@ -282,10 +283,10 @@ final class ScriptCalls implements ScriptHost {
                 return NOT_HERE;
             }
             boolean crosses = home != null && home != first;
-            boolean isStrayWrite = spec.is(Flag.WRITE) && (crosses || !isLocal);
+            boolean writesOtherSlot = spec.is(Flag.WRITE) && (crosses || !isLocal);
             if (crosses && !mayCrossSlots) {
                 return OTHER_SLOT;
-            } else if (isStrayWrite && !node.commitMode().allowsStrayWrites()) {
+            } else if (writesOtherSlot && !node.commitMode().allowsWritesToOtherSlots()) {
                 return STRAY_WRITE;
             }
             if (crosses && client.fence().error(first.index()) != null) {

@@ -151,7 +151,7 @@ public final class ScriptRun implements CommandGroup {
     }
 
     @Override
-    public void hurry() {
+    public void askToEnd() {
         kill();
     }
 

@@ -164,7 +164,7 @@ public final class Scripts {
     }
 
     /** Kills overdue scripts that have not written yet, because this node must hand over the slots that they occupy. */
-    public void hurry() {
+    public void killOverdue() {
         runners.overdue().forEach(ScriptRun::kill);
     }
 

@@ -37,7 +37,7 @@ final class TransactionRunner {
     private final Databases databases;
     private final AccessControl access;
     private final boolean cluster;
-    private final boolean allowsStrayWrites;
+    private final boolean allowsWritesToOtherSlots;
     private final Call call;
     private final Execution execution;
     private final Admission admission;
@@ -50,7 +50,7 @@ final class TransactionRunner {
         this.databases = node.databases();
         this.access = node.access();
         this.cluster = node.ownership().isCluster();
-        this.allowsStrayWrites = node.commitMode().allowsStrayWrites();
+        this.allowsWritesToOtherSlots = node.commitMode().allowsWritesToOtherSlots();
         this.call = call;
         this.execution = execution;
         this.admission = admission;
@@ -158,7 +158,7 @@ final class TransactionRunner {
         locks.all().forEach(scripts::keep);
         if (keySlots > 0) {
             scripts.calls().home(keySlot(transaction));
-        } else if (!allowsStrayWrites && !transaction.watchedSlots().isEmpty()) {
+        } else if (!allowsWritesToOtherSlots && !transaction.watchedSlots().isEmpty()) {
             scripts.calls().home(transaction.watchedSlots().get(0)); // its scripts can write only there
         }
     }
@@ -192,7 +192,7 @@ final class TransactionRunner {
      * be committed.
      */
     boolean writesBesideWatchedKeys(Transaction transaction) {
-        if (allowsStrayWrites || !transaction.writes() || !transaction.isWatching()) {
+        if (allowsWritesToOtherSlots || !transaction.writes() || !transaction.isWatching()) {
             return false;
         }
         Set<Integer> slots = new HashSet<>(transaction.slots());

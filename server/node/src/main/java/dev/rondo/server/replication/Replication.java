@@ -115,7 +115,7 @@ public final class Replication implements SlotHistory, StreamEndpoint {
         this.listener = listener;
         this.table = table;
         this.states = new SlotStates(keyspace);
-        this.inSyncReplicas = new InSyncReplicas(states, table, this::life, listener::inventoryChanged);
+        this.inSyncReplicas = new InSyncReplicas(states, table, this::identityOf, listener::inventoryChanged);
         this.journal = Journal.both(new EffectPublisher(inSyncReplicas, keysOf), settings.journal());
         this.commitPath = (effects, nowMs) -> {
             effects.slot().position().nextSequence();
@@ -357,8 +357,8 @@ public final class Replication implements SlotHistory, StreamEndpoint {
     }
 
     /** The current incarnation of a node; null if the node is unreachable. */
-    public @Nullable Identity life(NodeId peer) {
-        return streams.life(peer);
+    public @Nullable Identity identityOf(NodeId peer) {
+        return streams.identityOf(peer);
     }
 
     /** Disconnects the (locked) slot from its source and its followers, and moves it to the phase {@code next}. */

@@ -154,7 +154,7 @@ final class SyncLoop implements AutoCloseable {
     /** Syncs the (locked) slot before the others, because writes to it wait for a replica. */
     void syncAwaited(Slot slot) {
         if (fullSyncs.isNewlyAwaited(slot)) {
-            submit(() -> fullSyncs.hurry(slot));
+            submit(() -> fullSyncs.prioritize(slot));
         }
     }
 

@@ -59,7 +59,7 @@ public final class SimulatedReader implements SlotReservation {
     public void forget(Runnable retry) {}
 
     @Override
-    public void hurry() {}
+    public void askToEnd() {}
 
     @Override
     public void releaseWaiting() {}

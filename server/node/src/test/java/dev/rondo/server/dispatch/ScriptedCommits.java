@@ -128,11 +128,11 @@ final class ScriptedCommits implements CommitMode, CommitRules {
         }
 
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             if (isLast) {
-                noteCheck(reconsiders);
+                noteCheck(reevaluates);
             }
-            if (reconsiders && failing.contains(name)) {
+            if (reevaluates && failing.contains(name)) {
                 throw new IllegalStateException("as the test wants");
             }
             state = outcomes.getOrDefault(name, State.WAITING);
@@ -153,9 +153,9 @@ final class ScriptedCommits implements CommitMode, CommitRules {
         }
     }
 
-    private void noteCheck(boolean reconsiders) {
-        (reconsiders ? reconsidered : decided).incrementAndGet();
-        Runnable once = (reconsiders ? inTheFirstLook : inTheMiddle).getAndSet(null);
+    private void noteCheck(boolean reevaluates) {
+        (reevaluates ? reconsidered : decided).incrementAndGet();
+        Runnable once = (reevaluates ? inTheFirstLook : inTheMiddle).getAndSet(null);
         if (once != null) {
             once.run();
         }

@@ -181,8 +181,8 @@ final class Progress {
      * @param newestShared the newest index that both logs may share
      */
     void rejected(long previousIndex, long newestShared) {
-        boolean isNews = isProbing ? previousIndex == nextIndex - 1 : previousIndex > matchIndex;
-        if (isNews) {
+        boolean isNew = isProbing ? previousIndex == nextIndex - 1 : previousIndex > matchIndex;
+        if (isNew) {
             if (isProbing) { // otherwise a small message may have overtaken one that never arrives
                 arriving();
             }

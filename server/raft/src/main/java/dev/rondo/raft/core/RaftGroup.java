@@ -32,7 +32,7 @@ public final class RaftGroup {
     }
 
     /** How much faster the election timer runs while the leader is probably dead. */
-    private static final int HURRY = 3;
+    private static final int FAST_TICK_FACTOR = 3;
 
     private final MemberId self;
     private final RaftOptions options;
@@ -72,7 +72,7 @@ public final class RaftGroup {
     private int quietTicks; // since the last message of a leader, or the last attempt to elect one
     private int timeoutTicks;
     /** For so many ticks, the leader is probably dead. See {@link #disconnectedFrom}. */
-    private int hurriedTicks;
+    private int fastTicks;
 
     private @Nullable Snapshot restored;
     private @Nullable Snapshot wanted;
@@ -363,8 +363,8 @@ public final class RaftGroup {
 
     /** Some time has passed. Returns false if {@link #step} would have nothing new to do because of that. */
     public boolean tick() {
-        quietTicks += hurriedTicks > 0 ? HURRY : 1;
-        hurriedTicks = Math.max(0, hurriedTicks - 1);
+        quietTicks += fastTicks > 0 ? FAST_TICK_FACTOR : 1;
+        fastTicks = Math.max(0, fastTicks - 1);
         log.readBuffer().tick();
         if (recovery != null && recovery.tick(isLed())) {
             recovery = null;
@@ -398,11 +398,11 @@ public final class RaftGroup {
 
     /**
      * A node has closed its connection, as the operating system does when a process ends. If that node leads, this
-     * member waits only a part of the election timeout. A leader that lives ends the hurry with its next message.
+     * member waits only a part of the election timeout. A leader that lives ends that with its next message.
      */
     public void disconnectedFrom(long node) {
         if (role == Role.FOLLOWER && leader != null && leader.node() == node) {
-            hurriedTicks = 2 * options.electionTicks(); // time for several attempts
+            fastTicks = 2 * options.electionTicks(); // time for several attempts
         }
     }
 
@@ -419,7 +419,7 @@ public final class RaftGroup {
             return;
         }
         if (role == Role.CANDIDATE) {
-            count(self, isRecovering());
+            countVote(self, isRecovering());
         }
         if (leadership != null) {
             leadership.stored(output.lastIndex());
@@ -471,11 +471,11 @@ public final class RaftGroup {
             vote(request);
         } else if (message instanceof Message.VoteAnswer answer) {
             if (answer.isGranted() && isCampaigning(answer.ballot())) {
-                count(answer.from(), false);
+                countVote(answer.from(), false);
             }
         } else if (message instanceof Message.RecoveringVote vote) {
             if (isCampaigning(vote.ballot())) {
-                count(vote.from(), true);
+                countVote(vote.from(), true);
             }
         } else if (message instanceof Message.Recovered answer) {
             if (recovery != null
@@ -525,7 +525,7 @@ public final class RaftGroup {
             }
         }
         if (isPreVote || !rules.contains(Rule.COUNT_OWN_VOTE_WHEN_STORED)) {
-            count(self, isRecovering());
+            countVote(self, isRecovering());
         }
     }
 
@@ -534,7 +534,7 @@ public final class RaftGroup {
     }
 
     /** Counts a vote for this member, and draws the consequence if it has won. */
-    private void count(MemberId voter, boolean isVoterRecovering) {
+    private void countVote(MemberId voter, boolean isVoterRecovering) {
         votes.add(voter);
         if (!isVoterRecovering || !rules.contains(Rule.DISTRUST_RECOVERING_VOTERS)) {
             reliableVotes.add(voter);
@@ -653,7 +653,7 @@ public final class RaftGroup {
         }
         follow(fromLeader.from());
         quietTicks = 0;
-        hurriedTicks = 0;
+        fastTicks = 0;
         if (recovery != null) {
             outbox.sendWhenStored(new Message.Recovering(self, fromLeader.from(), term(), recovery.nonce()));
         }

@@ -30,7 +30,7 @@ final class Checkpoints {
     private final Set<NodeInvariant> invariants;
     private final long keptLogBytes;
     /** Written checkpoints since the last review. */
-    private final List<Written> news = new ArrayList<>();
+    private final List<Written> fresh = new ArrayList<>();
 
     private List<Written> waiting = new ArrayList<>();
     private final List<Written> storing = new ArrayList<>();
@@ -71,21 +71,21 @@ final class Checkpoints {
      * @param answer gets whether the checkpoint counts, when that is on disk too
      */
     void end(Checkpoint checkpoint, CompletableFuture<Boolean> answer) {
-        news.add(new Written(checkpoint, Long.MAX_VALUE, answer));
+        fresh.add(new Written(checkpoint, Long.MAX_VALUE, answer));
     }
 
     /** Whether all records that the machine has proposed must be in the log before the next {@link #review}. */
     boolean needsAllRecords() {
-        return !news.isEmpty();
+        return !fresh.isEmpty();
     }
 
     /** Decides what can be decided. */
     void review() {
-        if (news.isEmpty() && waiting.isEmpty()) {
+        if (fresh.isEmpty() && waiting.isEmpty()) {
             return;
         }
-        news.forEach(each -> waiting.add(new Written(each.checkpoint, applier.executedIndex(), each.answer)));
-        news.clear();
+        fresh.forEach(each -> waiting.add(new Written(each.checkpoint, applier.executedIndex(), each.answer)));
+        fresh.clear();
         List<Written> undecided = new ArrayList<>();
         for (Written each : waiting) {
             if (isObsolete(each.checkpoint)) {
@@ -125,7 +125,7 @@ final class Checkpoints {
 
     /** The node leaves the group. The answers are cancelled and not false, since a crash could still undo that. */
     void abandon() {
-        for (List<Written> some : List.of(news, waiting, storing)) {
+        for (List<Written> some : List.of(fresh, waiting, storing)) {
             some.forEach(each -> each.answer.cancel(false));
         }
     }

@@ -124,14 +124,14 @@ public final class LeaderTerm {
      */
     public long read() {
         long number;
-        boolean isNews;
+        boolean isNew;
         synchronized (this) {
             reads++;
             number = reads;
-            isNews = !areReadsSignalled;
+            isNew = !areReadsSignalled;
             areReadsSignalled = true;
         }
-        if (isNews) {
+        if (isNew) {
             signal.accept(this);
         }
         return number;
@@ -233,9 +233,9 @@ public final class LeaderTerm {
     // ---- for the raft thread ----
 
     void replicated(Replication now) {
-        boolean isNews = !now.records().equals(replication.records());
+        boolean isNew = !now.records().equals(replication.records());
         replication = now;
-        if (isNews) {
+        if (isNew) {
             progressed.run();
         }
     }

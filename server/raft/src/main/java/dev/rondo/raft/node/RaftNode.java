@@ -139,11 +139,11 @@ public final class RaftNode {
         tellAll(group -> group.disconnectedFrom(node));
     }
 
-    private void tellAll(Consumer<RaftGroup> news) {
+    private void tellAll(Consumer<RaftGroup> event) {
         later(() -> {
             for (GroupDriver driver : groups) {
                 if (driver != null) {
-                    news.accept(driver.group());
+                    event.accept(driver.group());
                 }
             }
         });

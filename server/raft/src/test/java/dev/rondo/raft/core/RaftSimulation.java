@@ -38,7 +38,7 @@ final class RaftSimulation {
 
     private final Map<MemberId, Long> pausedUntil = new HashMap<>();
     private final boolean changesMembers;
-    private boolean isCalm;
+    private boolean isStable;
     /** The member whose large messages are lost. */
     private @Nullable MemberId narrow;
 
@@ -169,7 +169,7 @@ final class RaftSimulation {
     }
 
     private void syncLater(SimulatedMember node) {
-        int syncsPerSlowOne = setting.options().acknowledgement().isBeforeSync() && !isCalm ? 3 : 20;
+        int syncsPerSlowOne = setting.options().acknowledgement().isBeforeSync() && !isStable ? 3 : 20;
         time.after(1 + random.nextInt(random.nextInt(syncsPerSlowOne) == 0 ? 200 : 8), () -> {
             if (!node.isUp() || node.disk.isSynced()) {
                 return;
@@ -243,7 +243,7 @@ final class RaftSimulation {
     // ---- faults and changes ----
 
     private void fault() {
-        if (isCalm) {
+        if (isStable) {
             return;
         }
         SimulatedMember leader = leader();
@@ -279,7 +279,7 @@ final class RaftSimulation {
 
     private void changeMembers() {
         SimulatedMember leader = leader();
-        if (leader == null || isCalm) {
+        if (leader == null || isStable) {
             return;
         }
         MemberId expendable = random.nextInt(4) == 0 ? admin.expendable(leader.group()) : null;
@@ -327,7 +327,7 @@ final class RaftSimulation {
     // ---- the end ----
 
     private void recover() {
-        isCalm = true;
+        isStable = true;
         network.calm();
         pausedUntil.clear();
         nodes.values().forEach(this::restart);

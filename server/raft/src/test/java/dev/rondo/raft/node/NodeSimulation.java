@@ -37,7 +37,7 @@ final class NodeSimulation {
     private final RandomGenerator random;
     private final SimulatedCluster cluster;
     private final int maxPause;
-    private boolean isCalm;
+    private boolean isStable;
     private boolean hasClients = true;
     private int transfers;
 
@@ -127,7 +127,7 @@ final class NodeSimulation {
      * slots, and could not answer reads for this reason alone.
      */
     private boolean hasOnlyReaders(SimulatedNode node) {
-        return !isCalm && (cluster.time.now() / READERS_PERIOD + node.id.node()) % 3 == 0;
+        return !isStable && (cluster.time.now() / READERS_PERIOD + node.id.node()) % 3 == 0;
     }
 
     private void checkpoint() {
@@ -140,7 +140,7 @@ final class NodeSimulation {
     private void transfer() {
         int group = random.nextInt(GROUPS);
         List<SimulatedNode> serving = cluster.serving(group);
-        if (isCalm || serving.isEmpty()) {
+        if (isStable || serving.isEmpty()) {
             return;
         }
         SimulatedNode leader = any(serving);
@@ -156,7 +156,7 @@ final class NodeSimulation {
     // ---- faults ----
 
     private void fault() {
-        if (isCalm) {
+        if (isStable) {
             return;
         }
         List<SimulatedNode> leaders = cluster.serving(random.nextInt(GROUPS));
@@ -214,7 +214,7 @@ final class NodeSimulation {
 
     /** All faults end. Clients must be served again, and all nodes must have the same state. */
     private void recover() {
-        isCalm = true;
+        isStable = true;
         cluster.network.calm();
         cluster.nodes().forEach(node -> {
             restart(node);

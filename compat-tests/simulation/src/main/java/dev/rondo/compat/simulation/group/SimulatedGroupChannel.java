@@ -194,8 +194,9 @@ final class SimulatedGroupChannel implements GroupChannel {
     private void foundIfDue(List<SimulatedGroupChannel> reached, int round) throws IOException {
         List<SimulatedGroupChannel> answering =
                 reached.stream().filter(links::isAnsweredBy).toList();
-        boolean isPatient = round * ROUND_NS < TimeUnit.MILLISECONDS.toNanos(config.joinTimeoutMs());
-        if (isPatient && answering.size() < known.size() || round < MAX_ROUNDS && answering.size() < reached.size()) {
+        boolean waitsForSlots = round * ROUND_NS < TimeUnit.MILLISECONDS.toNanos(config.joinTimeoutMs());
+        if (waitsForSlots && answering.size() < known.size()
+                || round < MAX_ROUNDS && answering.size() < reached.size()) {
             return;
         }
         List<Address> companions = answering.stream()

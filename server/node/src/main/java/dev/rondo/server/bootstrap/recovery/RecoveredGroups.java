@@ -8,7 +8,7 @@ import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.cluster.raft.StoredGroup;
 import dev.rondo.server.cluster.raft.data.GroupKeys;
-import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.GroupReplica;
 import dev.rondo.server.cluster.raft.data.SlotRange;
 import dev.rondo.server.cluster.raft.data.WholeKeyspace;
 import dev.rondo.server.cluster.transaction.TransactionRecovery;
@@ -63,7 +63,7 @@ final class RecoveredGroups {
     private Replayer replayer;
 
     /** The group that is in memory. */
-    private record Loaded(int group, GroupState state, Set<Key> suspects) {}
+    private record Loaded(int group, GroupReplica state, Set<Key> suspects) {}
 
     private @Nullable Loaded loaded;
 
@@ -105,11 +105,11 @@ final class RecoveredGroups {
         loaded = null;
     }
 
-    private GroupState emptyState(int group) {
+    private GroupReplica emptyState(int group) {
         GroupKeys groupKeys = form == Form.SHARDED
                 ? new SlotRange(databases, group, () -> commands, transactions::apply)
                 : new WholeKeyspace(databases, () -> commands, new CommandStats(commands.size()), new ScriptCache());
-        return new GroupState(groupKeys, state -> {}, () -> commands, salvage.quarantineOf(databases));
+        return new GroupReplica(groupKeys, state -> {}, () -> commands, salvage.quarantineOf(databases));
     }
 
     private @Nullable String replay(Slot slot, long version, long atMs, byte[][] effect) {
@@ -160,7 +160,7 @@ final class RecoveredGroups {
         if (loaded != null) {
             loaded.state.clear(false);
         }
-        GroupState state = emptyState(group);
+        GroupReplica state = emptyState(group);
         loaded = new Loaded(
                 group, state, copy == null ? state.recover(null, List.of(), nowMs) : copy.loadInto(state, nowMs));
         return loaded;
@@ -178,7 +178,7 @@ final class RecoveredGroups {
     }
 
     /** Returns the final state of a group. Must be called once for each group. */
-    private GroupState.Cut recover(int group) throws IOException {
+    private GroupReplica.Cut recover(int group) throws IOException {
         Loaded present = loaded != null && loaded.group == group ? loaded : load(group, chosen.get(group));
         if (chosen.containsKey(group)) {
             forEachSlot(slot -> transactions.settle(slot, nowMs));

@@ -2,7 +2,7 @@ package dev.rondo.server.bootstrap.recovery;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.GroupReplica;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.dispatch.Quarantine;
@@ -45,7 +45,7 @@ final class Salvage {
     void suspect(Databases databases, Set<Key> names) {
         Set<Key> different = new HashSet<>(names);
         new Quarantine(databases).forEach((slot, entry) -> different.remove(new Key(entry.name())));
-        if (different.remove(GroupState.UNKNOWN_KEYS)) {
+        if (different.remove(GroupReplica.UNKNOWN_KEYS)) {
             findings.add("A write whose keys are unknown could not be replayed, so any key may be wrong.");
         }
         different.forEach(name -> findings.add("The key " + Ascii.quoted(name.bytes(), Integer.MAX_VALUE)

@@ -134,23 +134,23 @@ final class SharedSettings {
     }
 
     private void set(Map<String, String> texts) {
-        Map<String, String> news = new TreeMap<>();
+        Map<String, String> changed = new TreeMap<>();
         texts.forEach((name, text) -> {
             Directive<?> directive = shared.get(name);
             if (directive != null && !config.text(directive).equals(text)) {
-                news.put(name, text);
+                changed.put(name, text);
             }
         });
-        if (news.isEmpty()) {
+        if (changed.isEmpty()) {
             return;
         }
-        log.info("The cluster's settings apply: {}", news);
+        log.info("The cluster's settings apply: {}", changed);
         try {
-            config.follow(news);
+            config.follow(changed);
         } catch (ConfigException e) {
             log.error("The cluster's settings do not go together; change one of them: {}", e.getMessage());
-            if (news.size() > 1) { // one invalid value must not keep the others out
-                news.forEach((name, text) -> set(Map.of(name, text)));
+            if (changed.size() > 1) { // one invalid value must not keep the others out
+                changed.forEach((name, text) -> set(Map.of(name, text)));
             }
         }
     }

@@ -67,7 +67,7 @@ final class GroupHost implements AutoCloseable {
      * @param caughtUp those that could lead at once; see {@link RaftGroup#hasCaughtUp}
      *
      */
-    private record Roster(LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp) {}
+    private record LastMembers(LeaderTerm term, Members members, List<MemberId> needed, List<MemberId> caughtUp) {}
 
     private final String cluster;
     private final WriteAheadLog store;
@@ -83,7 +83,8 @@ final class GroupHost implements AutoCloseable {
     private final GroupData data;
     private volatile @Nullable Runnable orderlySwitch; // null if leaderships move without a drain
     /** By group; changed by the raft thread. */
-    private final AtomicReferenceArray<@Nullable Roster> rosters = new AtomicReferenceArray<>(SlotGroups.GROUPS);
+    private final AtomicReferenceArray<@Nullable LastMembers> lastMembers =
+            new AtomicReferenceArray<>(SlotGroups.GROUPS);
     /** The sizes of the groups that this node leads, at the last look. */
     private final long[] bytes = new long[SlotGroups.GROUPS];
 
@@ -208,7 +209,7 @@ final class GroupHost implements AutoCloseable {
     int replicasOfWrites() {
         int least = Integer.MAX_VALUE;
         for (int group = 0; group < groupCount; group++) {
-            Roster known = rosters.get(group);
+            LastMembers known = lastMembers.get(group);
             if (served.of(group) != null && known != null) {
                 least = Math.min(least, known.members.voters().size() / 2);
             }
@@ -258,7 +259,7 @@ final class GroupHost implements AutoCloseable {
 
     /** The number of other nodes that have a group's committed changes, or will get them. */
     private int replicas(int group) {
-        Roster known = rosters.get(group);
+        LastMembers known = lastMembers.get(group);
         return known == null ? HashedPlan.VOTERS - 1 : known.members.voters().size() - 1;
     }
 
@@ -274,11 +275,10 @@ final class GroupHost implements AutoCloseable {
         for (int group = 0; group < groupCount; group++) {
             LeaderTerm term = served.of(group);
             if (term != null) {
-                Roster roster = rosters.get(group);
-                List<Long> others = roster == null ? List.of() : otherNodes(roster.needed);
-                Heartbeat.Condition condition = roster == null || roster.term != term
-                        ? Heartbeat.Condition.PROVISIONAL
-                        : condition(group, roster);
+                LastMembers last = lastMembers.get(group);
+                List<Long> others = last == null ? List.of() : otherNodes(last.needed);
+                Heartbeat.Condition condition =
+                        last == null || last.term != term ? Heartbeat.Condition.PROVISIONAL : condition(group, last);
                 led.add(new Heartbeat.Led(group, term.term(), store.self().node(), 0, others, condition));
             }
         }
@@ -303,10 +303,10 @@ final class GroupHost implements AutoCloseable {
         return others;
     }
 
-    private Heartbeat.Condition condition(int group, Roster roster) {
-        List<MemberId> lagging = new ArrayList<>(roster.needed);
-        lagging.removeAll(roster.caughtUp);
-        return new Heartbeat.Condition(otherNodes(roster.members.learners()), otherNodes(lagging), bytes[group], false);
+    private Heartbeat.Condition condition(int group, LastMembers last) {
+        List<MemberId> lagging = new ArrayList<>(last.needed);
+        lagging.removeAll(last.caughtUp);
+        return new Heartbeat.Condition(otherNodes(last.members.learners()), otherNodes(lagging), bytes[group], false);
     }
 
     void tick(PeerTable peerTable, PlanGossip plans) {
@@ -447,7 +447,7 @@ final class GroupHost implements AutoCloseable {
 
     /** Whether {@link #arrange} can wait for the next look. That is the usual case, and spares the raft thread. */
     private boolean isSettled(int group, LeaderTerm term, List<Long> planned) {
-        Roster last = rosters.get(group);
+        LastMembers last = lastMembers.get(group);
         return last != null
                 && last.term == term
                 && last.members.learners().isEmpty()
@@ -479,7 +479,7 @@ final class GroupHost implements AutoCloseable {
             List<MemberId> caughtUp = needed.stream().filter(raft::hasCaughtUp).toList();
             placement.next(raft.self(), raft.members(), caughtUp).ifPresent(change -> make(group, change, raft));
 
-            rosters.set(group, new Roster(term, raft.members(), raft.neededMembers(), caughtUp));
+            lastMembers.set(group, new LastMembers(term, raft.members(), raft.neededMembers(), caughtUp));
             return true;
         });
     }
@@ -551,7 +551,7 @@ final class GroupHost implements AutoCloseable {
     }
 
     private boolean isVoter(int group, MemberId member) {
-        Roster known = rosters.get(group);
+        LastMembers known = lastMembers.get(group);
         return known != null && known.members.voters().contains(member);
     }
 

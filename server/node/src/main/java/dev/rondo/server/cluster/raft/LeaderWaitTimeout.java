@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
  */
 final class LeaderWaitTimeout {
     /** Longer than most elections. */
-    static final long PATIENCE_NS = TimeUnit.MILLISECONDS.toNanos(1500);
+    static final long MAX_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1500);
 
     /**
      * A node is cut off after so many looks in a row without a majority. Looks count, and not time, since a node that
@@ -28,7 +28,7 @@ final class LeaderWaitTimeout {
     /** When the first request began to wait, by group. */
     private final AtomicLongArray beganAtNs = new AtomicLongArray(SlotGroups.GROUPS);
     /** The number of looks in a row without a majority, by group; at most {@link #LOOKS}. */
-    private final AtomicIntegerArray lonelyLooks = new AtomicIntegerArray(SlotGroups.GROUPS);
+    private final AtomicIntegerArray looksWithoutMajority = new AtomicIntegerArray(SlotGroups.GROUPS);
 
     LeaderWaitTimeout(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -36,7 +36,7 @@ final class LeaderWaitTimeout {
 
     /** Whether a request to a group without a leader may wait. */
     boolean mayWait(int group) {
-        if (lonelyLooks.get(group) == LOOKS) {
+        if (looksWithoutMajority.get(group) == LOOKS) {
             return false;
         }
         long nowNs = nanoTime.getAsLong() | 2; // never one of the special values
@@ -44,7 +44,7 @@ final class LeaderWaitTimeout {
             return true;
         }
         long atNs = beganAtNs.get(group);
-        return atNs != IS_OVER && nowNs - atNs < PATIENCE_NS;
+        return atNs != IS_OVER && nowNs - atNs < MAX_WAIT_NS;
     }
 
     /** The group has a leader. */
@@ -58,11 +58,11 @@ final class LeaderWaitTimeout {
      * @return whether the node is cut off from now on, so that the requests of the group must not wait any more
      */
     boolean looked(int group, boolean hearsMajority) {
-        int before = lonelyLooks.get(group);
+        int before = looksWithoutMajority.get(group);
         if (hearsMajority && before == LOOKS) {
             beganAtNs.set(group, NOBODY_WAITS); // an election may follow
         }
-        lonelyLooks.set(group, hearsMajority ? 0 : Math.min(LOOKS, before + 1));
+        looksWithoutMajority.set(group, hearsMajority ? 0 : Math.min(LOOKS, before + 1));
         return !hearsMajority && before == LOOKS - 1;
     }
 
@@ -75,7 +75,7 @@ final class LeaderWaitTimeout {
             long atNs = beganAtNs.get(group);
             hasEnded |= atNs != NOBODY_WAITS
                     && atNs != IS_OVER
-                    && nanoTime.getAsLong() - atNs >= PATIENCE_NS
+                    && nanoTime.getAsLong() - atNs >= MAX_WAIT_NS
                     && beganAtNs.compareAndSet(group, atNs, IS_OVER);
         }
         return hasEnded;

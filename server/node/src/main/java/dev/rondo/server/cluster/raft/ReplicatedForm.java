@@ -7,7 +7,7 @@ import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.server.cluster.raft.data.GroupData;
 import dev.rondo.server.cluster.raft.data.GroupLog;
 import dev.rondo.server.cluster.raft.data.GroupParts;
-import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.GroupReplica;
 import dev.rondo.server.cluster.raft.data.LogProgress;
 import dev.rondo.server.cluster.raft.data.NodeAccess;
 import dev.rondo.server.cluster.raft.data.ScriptRecorder;
@@ -47,7 +47,7 @@ public final class ReplicatedForm extends RaftForm {
     public static GroupData newData(
             GroupParts parts, CommandStats stats, Scripts scripts, CommitRules rules, NodeOptions options) {
         Databases databases = parts.databases();
-        GroupState state = new GroupState(
+        GroupReplica state = new GroupReplica(
                 new WholeKeyspace(databases, parts.commands(), stats, scripts.cache()),
                 new NodeAccess(databases, scripts),
                 parts.commands(),
@@ -109,7 +109,7 @@ public final class ReplicatedForm extends RaftForm {
 
     @Override
     boolean mustAnnounceLeader() {
-        return group.hasNews();
+        return group.hasChanged();
     }
 
     @Override

@@ -189,7 +189,7 @@ final class ReplicatedGroup implements Group {
     }
 
     /** Whether {@link #look} would call the listeners. */
-    boolean hasNews() {
+    boolean hasChanged() {
         return !Leadership.of(primary(), term()).equals(announced);
     }
 

@@ -6,7 +6,7 @@ import dev.rondo.raft.node.NodeOptions;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.data.GroupData;
 import dev.rondo.server.cluster.raft.data.GroupParts;
-import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.GroupReplica;
 import dev.rondo.server.cluster.raft.data.Redirections;
 import dev.rondo.server.cluster.raft.data.SlotAccess;
 import dev.rondo.server.cluster.raft.data.SlotRange;
@@ -47,8 +47,8 @@ public final class ShardedData implements AutoCloseable {
         this.sender = parts.sender();
         this.slotLeft = slotLeft;
         EffectApplier effects = new MetadataEffects(applier);
-        List<GroupState> states = IntStream.range(0, SlotGroups.GROUPS)
-                .mapToObj(group -> new GroupState(
+        List<GroupReplica> states = IntStream.range(0, SlotGroups.GROUPS)
+                .mapToObj(group -> new GroupReplica(
                         new SlotRange(parts.databases(), group, parts.commands(), effects),
                         new SlotAccess(group, slots, new SlotEvents()),
                         parts.commands(),

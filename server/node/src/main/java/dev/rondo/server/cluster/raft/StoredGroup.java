@@ -6,7 +6,7 @@ import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Position;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.node.Records;
-import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.GroupReplica;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Key;
 import java.io.IOException;
@@ -61,9 +61,9 @@ public record StoredGroup(int group, @Nullable MemberId member, StoredState stat
      * Replaces a state by this one. Applies the whole log: a follower can't know which of its last entries were
      * acknowledged.
      *
-     * @return see {@link GroupState#recover}
+     * @return see {@link GroupReplica#recover}
      */
-    public Set<Key> loadInto(GroupState target, long nowMs) throws IOException {
+    public Set<Key> loadInto(GroupReplica target, long nowMs) throws IOException {
         boolean hasCheckpoint = state.snapshot().index() > 0;
         if (hasCheckpoint) {
             FileFormat.RAFT_CHECKPOINT.checkVersion(checkpoint);

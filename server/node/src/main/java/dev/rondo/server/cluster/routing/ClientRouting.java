@@ -52,7 +52,7 @@ public final class ClientRouting {
     private final SlotStates states;
     private final BiPredicate<NodeId, Long> wasHeardAfter;
     private final LongSupplier nanoTime;
-    private final ReportedHandovers news = new ReportedHandovers();
+    private final ReportedHandovers handovers = new ReportedHandovers();
     private final Map<Boolean, Kept> kept = new ConcurrentHashMap<>(); // for clients with and without TLS
     private List<Member> reachable = List.of(); // guarded by this
     private final Map<Identity, Long> leftAtNs = new HashMap<>(); // guarded by this
@@ -76,12 +76,12 @@ public final class ClientRouting {
     // ---- events ----
 
     public void tableChanged(SlotTable previous, SlotTable next) {
-        news.tableChanged(previous, next);
+        handovers.tableChanged(previous, next);
     }
 
     /** Called when another node reports that it has taken the slot over. */
     public void taken(Identity by, int slot) {
-        news.served(by, slot);
+        handovers.served(by, slot);
     }
 
     /** Called when the reachable members change. */
@@ -167,7 +167,7 @@ public final class ClientRouting {
     private @Nullable Member primary(int slot) {
         SlotTable now = table.get();
         Member handedTo = states.of(slot).handover().newOwner();
-        Member newOwner = handedTo == null ? news.servedBy(now, slot) : now.member(handedTo.id());
+        Member newOwner = handedTo == null ? handovers.servedBy(now, slot) : now.member(handedTo.id());
         return newOwner != null ? newOwner : now.primary(slot);
     }
 
@@ -189,7 +189,7 @@ public final class ClientRouting {
     public Layout layout(boolean withTls) {
         SlotTable now = table.get();
         Set<Identity> goneNow = gone;
-        if (!states.inHandover().isEmpty() || news.addsTo(now)) {
+        if (!states.inHandover().isEmpty() || handovers.addsTo(now)) {
             return layout(now, ranges(now), withTls);
         }
         Kept last = kept.get(withTls);
@@ -238,20 +238,20 @@ public final class ClientRouting {
     private List<SlotTable.Range> ranges(SlotTable now) {
         Member here = now.member(self.id());
         BitSet inHandover = states.inHandover(); // a look at the state of each slot would take a millisecond
-        BitSet mayHaveMoved = news.slots();
+        BitSet mayHaveMoved = handovers.slots();
         mayHaveMoved.or(inHandover);
         return ServedRanges.of(
                 now,
                 mayHaveMoved,
                 slot -> {
                     if (!inHandover.get(slot)) {
-                        return news.servedBy(now, slot);
+                        return handovers.servedBy(now, slot);
                     }
                     Member newOwner = handedOverTo(slot);
                     if (newOwner != null) {
                         return now.member(newOwner.id());
                     }
-                    return isTaken(slot) ? here : news.servedBy(now, slot);
+                    return isTaken(slot) ? here : handovers.servedBy(now, slot);
                 },
                 this::isPresent);
     }

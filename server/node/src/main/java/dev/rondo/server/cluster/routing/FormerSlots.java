@@ -43,11 +43,11 @@ public final class FormerSlots {
 
     /** Notes that a client of any node has learnt the topology. Returns whether that is news. */
     public boolean markClients() {
-        boolean isNews = !hasClients;
-        if (isNews) {
+        boolean isNew = !hasClients;
+        if (isNew) {
             hasClients = true;
         }
-        return isNews;
+        return isNew;
     }
 
     /** Whether {@link #markClients} was called. */

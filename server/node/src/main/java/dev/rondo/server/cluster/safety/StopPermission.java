@@ -21,7 +21,7 @@ final class StopPermission {
     /**
      * For this time, a refusal is checked again. Its reason may be a handover, or a node that asks at the same time.
      */
-    private static final long PATIENCE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long MAX_WAIT_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** A node without slots stops at once, so its reply gets a head start. */
     private static final long REPLY_MS = 200;
@@ -64,7 +64,7 @@ final class StopPermission {
         }
         CompletableFuture<String> permission = request.getForced()
                 ? CompletableFuture.completedFuture("")
-                : permission(request.getKind(), runtime.nanoTime() + PATIENCE_NS);
+                : permission(request.getKind(), runtime.nanoTime() + MAX_WAIT_NS);
         return permission
                 .thenApplyAsync(refusal -> refusal.isEmpty() ? beginStop(request) : refusal, thread)
                 .whenComplete((refusal, failure) -> {

@@ -42,7 +42,7 @@ public final class GracefulLeave {
     private final NodeRuntime runtime;
     private final ClusterService cluster;
     private final ShardService shards;
-    private final CountDownLatch hurried = new CountDownLatch(1);
+    private final CountDownLatch skipped = new CountDownLatch(1);
     private volatile MemberState announced = MemberState.UP;
 
     public GracefulLeave(ShardService shards) {
@@ -57,8 +57,8 @@ public final class GracefulLeave {
     }
 
     /** Ends all waits of this class, also those that have not begun. */
-    public void hurry() {
-        hurried.countDown();
+    public void skipWaits() {
+        skipped.countDown();
     }
 
     /**
@@ -67,14 +67,14 @@ public final class GracefulLeave {
      * <ul>
      *   <li>Everything is handed over.
      *   <li>No other node can take it.
-     *   <li>{@link #hurry} was called.
+     *   <li>{@link #skipWaits} was called.
      *   <li>{@code timeoutMs} is over.
      * </ul>
      *
      * @return the time that is left for {@link #redirectClients}, in milliseconds
      */
     public long handOver(long timeoutMs) {
-        if (timeoutMs <= 0 || hurried.getCount() == 0 || !hasSuccessors()) {
+        if (timeoutMs <= 0 || skipped.getCount() == 0 || !hasSuccessors()) {
             return 0;
         }
         if (isFree()) {
@@ -166,7 +166,7 @@ public final class GracefulLeave {
                 reportedNs = nowNs;
                 log.info("Handing over: {}", remainder());
             }
-            if (runtime.await(hurried::await, POLL_NS)) {
+            if (runtime.await(skipped::await, POLL_NS)) {
                 return "it was told to leave now";
             }
         }
@@ -208,7 +208,7 @@ public final class GracefulLeave {
             while (nowNs - startNs < longestNs
                     && (nowNs - startNs < shortestNs
                             || nowNs - shards.ownership().redirectedAtNs() < QUIET_NS)
-                    && !runtime.await(hurried::await, POLL_NS)) {
+                    && !runtime.await(skipped::await, POLL_NS)) {
                 nowNs = runtime.nanoTime();
             }
         } catch (InterruptedException e) {

@@ -47,7 +47,7 @@ final class LeaseRenewal implements AutoCloseable {
     }
 
     /** Ends the lease, because other nodes say that they went on without this node. */
-    void doubt() {
+    void end() {
         lease.end();
     }
 

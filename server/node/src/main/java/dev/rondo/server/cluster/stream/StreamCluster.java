@@ -113,7 +113,7 @@ public final class StreamCluster implements Replicator {
                 runtime,
                 shards.ownership().lease(),
                 config.heartbeatTimeoutMs() * LEASE_PER_HEARTBEAT_TIMEOUT_NS,
-                cluster.bus()::doubtMembership));
+                cluster.bus()::checkMembership));
         cluster.awaitPlace();
         kept.begin();
         cluster.tasks().repeat(shards.roles()::requestMissing, RETRY_MS);
@@ -121,7 +121,7 @@ public final class StreamCluster implements Replicator {
     }
 
     private void reportMemory() {
-        if (memory.hasNews() || inventory.awaitsDisk()) {
+        if (memory.hasChanged() || inventory.awaitsDisk()) {
             cluster.bus().inventoryChanged();
         }
     }
@@ -205,12 +205,12 @@ public final class StreamCluster implements Replicator {
 
     private final class LeaseEvents implements MembershipListener {
         @Override
-        public void standingInDoubt() {
-            leaseRenewal.thenAccept(LeaseRenewal::doubt);
+        public void mayBeExcluded() {
+            leaseRenewal.thenAccept(LeaseRenewal::end);
         }
 
         @Override
-        public void standingClear(long trueAtNs) {
+        public void membershipConfirmed(long trueAtNs) {
             shards.awayMembers().selfReturned(runtime.wallMs());
             leaseRenewal.thenAccept(renewal -> renewal.restore(trueAtNs));
         }

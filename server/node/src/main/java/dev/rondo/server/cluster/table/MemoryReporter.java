@@ -43,7 +43,7 @@ public final class MemoryReporter {
     }
 
     /** Whether the planner should get a new report. */
-    public boolean hasNews() {
+    public boolean hasChanged() {
         MemoryReport known = last;
         long stepBytes = known.limitBytes() / NEWS_DIVISOR;
         return memory.policy().nominalLimitBytes() != known.limitBytes()
@@ -71,7 +71,7 @@ public final class MemoryReporter {
     /** A failover may have made this node the primary of a slot that it has refused. */
     private BitSet refusedSlots() {
         BitSet slots = new BitSet();
-        refusedSyncs.hopeless().stream()
+        refusedSyncs.unplaceable().stream()
                 .filter(slot -> !keyspace.slot(slot).isInSync())
                 .forEach(slots::set);
         return slots;

@@ -36,10 +36,10 @@ public final class SlotInventoryCollector {
     }
 
     public SlotInventory slotInventory() {
-        Census census = new Census();
-        states.forEach(census::add);
-        awaitsDisk = census.hasLeftOut;
-        return census.result();
+        InventoryBuilder builder = new InventoryBuilder();
+        states.forEach(builder::add);
+        awaitsDisk = builder.hasLeftOut;
+        return builder.result();
     }
 
     /** Whether the last report has left out a replica that was not on disk yet, and must be repeated. Any thread. */
@@ -48,7 +48,7 @@ public final class SlotInventoryCollector {
     }
 
     /** Collects the slots for one report, in ascending order. */
-    private final class Census {
+    private final class InventoryBuilder {
         private final BitSet primary = new BitSet(KeySlot.SLOTS);
         private final BitSet inSync = new BitSet(KeySlot.SLOTS);
         private final BitSet outdated = new BitSet(KeySlot.SLOTS);
@@ -164,9 +164,9 @@ public final class SlotInventoryCollector {
     private Map<Identity, BitSet> incarnations(Map<NodeId, BitSet> byPeer) {
         Map<Identity, BitSet> incarnations = new HashMap<>();
         byPeer.forEach((peer, slots) -> {
-            Identity life = replication.life(peer);
-            if (life != null) {
-                incarnations.put(life, slots);
+            Identity identity = replication.identityOf(peer);
+            if (identity != null) {
+                incarnations.put(identity, slots);
             }
         });
         return incarnations;

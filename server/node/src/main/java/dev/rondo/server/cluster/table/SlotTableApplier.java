@@ -210,7 +210,7 @@ public final class SlotTableApplier {
         SlotReservation slotReservation = slot.slotReservation();
         state.isPostponed(serving && primary != null && slotReservation != null);
         if (slotReservation != null && state.isPostponed()) {
-            slotReservation.hurry();
+            slotReservation.askToEnd();
         } else if (serving && primary != null) {
             giveUp(state, primary, pendingWork);
         } else if (primary != null && ownSide != null && isReplicaOfLoser(state, primary, ownSide)) {

@@ -19,7 +19,7 @@ final class Attempt {
 
     final TransactionId id;
     final Work work;
-    final boolean isPatient; // waits for slots, and reserves one group after the other
+    final boolean waitsForSlots; // waits for slots, and reserves one group after the other
     final long sinceNs; // when the first attempt began
     final Map<Integer, List<byte[]>> missing = new TreeMap<>(); // keys by group
     final List<Reservation> reservations = new ArrayList<>();
@@ -29,10 +29,10 @@ final class Attempt {
     Phase phase = Phase.RESERVING;
     RetryBackoff asked = new RetryBackoff();
 
-    Attempt(TransactionId id, Work work, boolean isPatient, long sinceNs) {
+    Attempt(TransactionId id, Work work, boolean waitsForSlots, long sinceNs) {
         this.id = id;
         this.work = work;
-        this.isPatient = isPatient;
+        this.waitsForSlots = waitsForSlots;
         this.sinceNs = sinceNs;
     }
 

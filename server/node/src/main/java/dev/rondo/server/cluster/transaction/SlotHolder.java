@@ -84,7 +84,7 @@ final class SlotHolder implements SlotReservation {
     }
 
     @Override
-    public void hurry() {} // only the coordinator's group can decide
+    public void askToEnd() {} // only the coordinator's group can decide
 
     /** Called when the slot is free, or was taken from the transaction. The holder is not used again. */
     @Override

@@ -127,7 +127,7 @@ final class TransactionCoordinator {
         }
     }
 
-    private void begin(Work work, boolean isPatient, long sinceNs) {
+    private void begin(Work work, boolean waitsForSlots, long sinceNs) {
         int home = home(work.keys());
         long term = home < 0 ? 0 : groups.term(groups.of(home));
         if (term == 0) {
@@ -139,7 +139,7 @@ final class TransactionCoordinator {
             work.refused(noRoom);
             return;
         }
-        Attempt attempt = new Attempt(new TransactionId(home, term, ++lastNumber), work, isPatient, sinceNs);
+        Attempt attempt = new Attempt(new TransactionId(home, term, ++lastNumber), work, waitsForSlots, sinceNs);
         running.put(attempt.id, attempt);
         step(attempt, () -> {
             for (Key key : work.keys()) {
@@ -166,9 +166,9 @@ final class TransactionCoordinator {
         attempt.asked.sent(nanoTime.getAsLong());
         for (Map.Entry<Integer, List<byte[]>> each : attempt.missing.entrySet()) {
             TransactionMessage request = new TransactionMessage.Reserve(
-                    attempt.id, attempt.isPatient, attempt.work.isWatching(), each.getValue());
+                    attempt.id, attempt.waitsForSlots, attempt.work.isWatching(), each.getValue());
             groups.sendToLeader(each.getKey(), TransactionCodec.encode(request));
-            if (attempt.isPatient) {
+            if (attempt.waitsForSlots) {
                 return;
             }
         }
@@ -192,7 +192,7 @@ final class TransactionCoordinator {
             refuse(attempt, TOO_MANY);
         } else if (attempt.missing.isEmpty()) {
             run(attempt);
-        } else if (attempt.isPatient) {
+        } else if (attempt.waitsForSlots) {
             attempt.asked = new RetryBackoff();
             ask(attempt);
         }

@@ -79,7 +79,7 @@ public final class AofCommits implements CommitMode {
     /** Waits until the AOF is on disk up to a position. */
     private record Sync(Aof log, long position) implements PendingCommit {
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             return isConfirmed();
         }
 

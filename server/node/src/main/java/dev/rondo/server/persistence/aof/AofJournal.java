@@ -362,12 +362,12 @@ public final class AofJournal implements Journal, BaseListener {
         String term = log.hasBase(neededBase[index]) ? history.termOf(slot) : null;
         String text = term == null ? SlotAnnotation.UNKNOWN : term;
         int base = log.beginnings();
-        boolean isNews = notedAfter[index] != base || !text.equals(noted[index]);
-        if (isNews) { // written only on change, against false sharing
+        boolean isNew = notedAfter[index] != base || !text.equals(noted[index]);
+        if (isNew) { // written only on change, against false sharing
             noted[index] = text;
             notedAfter[index] = base;
         }
-        return isNews ? text : null;
+        return isNew ? text : null;
     }
 
     /** The effects of a write, and the note on its locked slot. Reused; confined to one thread. */

@@ -44,7 +44,7 @@ final class FullSyncQueue {
     }
 
     /** Moves the slot's full sync behind the awaited ones, if there is such a full sync. */
-    void hurry(Slot slot) {
+    void prioritize(Slot slot) {
         FullSync sync = remove(slot);
         if (sync != null) {
             awaited.add(sync);

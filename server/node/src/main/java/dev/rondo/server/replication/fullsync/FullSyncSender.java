@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class FullSyncSender {
     private static final Logger log = LoggerFactory.getLogger(FullSyncSender.class);
     /** Full syncs to a peer ignore the rate while the changes that wait for pieces take this share of its limit. */
-    private static final int HURRY_SHARE = 16;
+    private static final int URGENT_SHARE = 16;
     /** The same in bytes, for a higher limit or none. */
     private static final long HURRY_BYTES = 16 << 20;
 
@@ -91,8 +91,8 @@ public final class FullSyncSender {
     }
 
     /** Whether a slow full sync of a large value could fail, because too many changes would wait for it. */
-    private static boolean mustHurry(PeerStream stream) {
-        return stream.heldBytes() > Math.min(HURRY_BYTES, stream.limitBytes() / HURRY_SHARE);
+    private static boolean isUrgent(PeerStream stream) {
+        return stream.heldBytes() > Math.min(HURRY_BYTES, stream.limitBytes() / URGENT_SHARE);
     }
 
     /** Queues a request. It replaces an older request from the same peer for the same slot. */
@@ -116,16 +116,16 @@ public final class FullSyncSender {
     /**
      * Notes that writes to the slot wait for a full sync. Any thread.
      *
-     * @return whether this is new; if so, {@link #hurry} must be called
+     * @return whether this is new; if so, {@link #prioritize} must be called
      */
     public boolean isNewlyAwaited(Slot slot) {
         return awaited.add(slot);
     }
 
     /** Moves a slot with waiting writes ahead of the slots without, if a peer has requested it. */
-    public void hurry(Slot slot) {
+    public void prioritize(Slot slot) {
         if (awaited.contains(slot)) {
-            byPeer.values().forEach(queue -> queue.hurry(slot));
+            byPeer.values().forEach(queue -> queue.prioritize(slot));
         }
     }
 
@@ -156,7 +156,7 @@ public final class FullSyncSender {
             if (stream.isClosed() || peer.getValue().size() == 0) {
                 peer.getValue().dropAll();
                 each.remove();
-            } else if ((isOpen || mustHurry(stream)) && !mustCatchUp.test(stream)) {
+            } else if ((isOpen || isUrgent(stream)) && !mustCatchUp.test(stream)) {
                 progress |= sendParts(stream, peer.getValue(), isOpen);
             }
         }
@@ -167,7 +167,7 @@ public final class FullSyncSender {
     /**
      * Sends one part if the peer has room, and more while the throttle allows it. Returns whether it has sent any.
      *
-     * @param isCharged false for a part that {@linkplain #mustHurry can't wait} for the throttle
+     * @param isCharged false for a part that {@linkplain #isUrgent can't wait} for the throttle
      */
     private boolean sendParts(PeerStream stream, FullSyncQueue queue, boolean isCharged) {
         long roomBytes = Math.min(settings.chunkBytes(), stream.roomBelow(settings.backlogBytes()));

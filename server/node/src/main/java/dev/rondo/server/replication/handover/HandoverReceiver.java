@@ -87,7 +87,7 @@ public final class HandoverReceiver {
         inSyncReplicas.requireNobody(state.slot().index());
         state.slot().position().acknowledgeAll(); // the new primary has all writes
         if (state.isFrom(newOwner)) {
-            state.followNext(newOwner, streams.life(newOwner));
+            state.followNext(newOwner, streams.identityOf(newOwner));
         } else {
             state.become(Phase.MISSING);
             state.invalidate();
@@ -112,28 +112,28 @@ public final class HandoverReceiver {
         long sequence = record.number();
         long number = record.number();
         long epoch = record.number();
-        Identity oldOwner = streams.life(from);
+        Identity oldOwner = streams.identityOf(from);
         if (oldOwner == null) {
             return slot.index(); // it is gone, and its replicas here become orphans
         }
         boolean wasTaken;
-        boolean isNews = false;
+        boolean isNew = false;
         slot.lock();
         try {
             state.settle();
             wasTaken = state.handover().wasTaken(oldOwner, number);
             if (!wasTaken) { // a repeated question does not show that the sender has taken the slot back
                 noteNewOwner(from, state);
-                isNews = !slot.isServed() && takeOver(from, state, sequence, epoch);
-                if (isNews) {
+                isNew = !slot.isServed() && takeOver(from, state, sequence, epoch);
+                if (isNew) {
                     state.handover().taken(oldOwner, number, epoch);
                 }
             }
         } finally {
             slot.unlock();
         }
-        answers.byNumber.putIfAbsent(number, wasTaken || isNews);
-        if (isNews) {
+        answers.byNumber.putIfAbsent(number, wasTaken || isNew);
+        if (isNew) {
             answers.newSlots.add(slot.index());
         }
         return slot.index();
@@ -154,10 +154,10 @@ public final class HandoverReceiver {
      * comes later.
      */
     private void tellOthers(NodeId oldOwner, List<Integer> slots) {
-        ReplicationControl news = ReplicationMessages.served(slots);
+        ReplicationControl served = ReplicationMessages.served(slots);
         for (NodeId peer : streams.reachable()) {
             if (!peer.equals(oldOwner)) {
-                bus.sendControl(peer, news);
+                bus.sendControl(peer, served);
             }
         }
     }

@@ -54,7 +54,7 @@ public final class HandoverSender {
      * How long a slot waits for its new primary to catch up. After that, a backlog that comes only from new effects is
      * accepted.
      */
-    private static final long PATIENCE_NS = 1_000_000_000;
+    private static final long MAX_WAIT_NS = 1_000_000_000;
 
     /** The time between two checks of all parked slots. */
     private static final long CHECK_NS = 5_000_000;
@@ -176,7 +176,7 @@ public final class HandoverSender {
             checkedAtNs = nowNs;
             askAgain();
         }
-        askedOver.forEach(PeerStream::hurry); // only now, so that the questions share a message
+        askedOver.forEach(PeerStream::flush); // only now, so that the questions share a message
         askedOver.clear();
         size = ready.size() + asked.size();
         return progress;
@@ -216,7 +216,7 @@ public final class HandoverSender {
     private boolean hasCaughtUp(Ready next, long nowNs) {
         PeerStream stream = next.stream;
         return stream.acknowledged() >= next.offset
-                && (stream.backlog() <= settings.handoverBacklogBytes() || nowNs - next.sinceNs > PATIENCE_NS);
+                && (stream.backlog() <= settings.handoverBacklogBytes() || nowNs - next.sinceNs > MAX_WAIT_NS);
     }
 
     /** Hands the slot over, unless a script occupies it. Then the slot stays here until the script ends. */
@@ -250,7 +250,7 @@ public final class HandoverSender {
                 return false;
             }
             state.handover().ask(newOwner, settings.runtime().nanoTime());
-            state.follow(Phase.HANDING_OVER, newOwner.id(), streams.life(newOwner.id()));
+            state.follow(Phase.HANDING_OVER, newOwner.id(), streams.identityOf(newOwner.id()));
             state.nextTerm(new Term(now.epoch(), Identity.of(newOwner)));
             inSyncReplicas.stop(slot.index(), stream);
             inSyncReplicas.end(slot.index(), peer -> true);

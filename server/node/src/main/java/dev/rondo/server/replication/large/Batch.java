@@ -92,7 +92,7 @@ final class Batch implements CopyOnWriteView {
     }
 
     private void sendChanges() {
-        sender.sendSignOfLife(slot, stream);
+        sender.sendKeepAlive(slot, stream);
         for (long bytes = 0; bytes < sender.burstBytes() && !changes.isEmpty(); ) {
             byte[] change = changes.remove();
             count(-(long) change.length - CHANGE_OVERHEAD_BYTES);

@@ -69,7 +69,7 @@ public final class PieceSender {
     }
 
     /** Tells the peer that the full sync goes on. It gives up a full sync that seems to have stopped. */
-    void sendSignOfLife(Slot slot, PeerStream stream) {
+    void sendKeepAlive(Slot slot, PeerStream stream) {
         record.begin(RecordKind.SYNC_ENTRIES).number(slot.index());
         send(stream);
     }

@@ -126,7 +126,7 @@ public final class MergeReceiver {
         boolean hasAll = true;
         while (record.hasMore()) {
             KeyState state = KeyState.read(record, states.keyspace().types());
-            if (!state.isNewsTo(slot)) {
+            if (!state.isNewerThan(slot)) {
                 continue;
             }
             boolean fits = state.value() == null || hasRoom(slot, state);

@@ -115,24 +115,24 @@ public final class InSyncReplicas {
     private final ThreadLocal<RecordWriter> writers = ThreadLocal.withInitial(RecordWriter::new);
 
     private final Supplier<SlotTable> table;
-    private final Function<NodeId, @Nullable Identity> lives;
+    private final Function<NodeId, @Nullable Identity> identities;
     private final Runnable completed;
 
     /**
      * Starts without subscriptions.
      *
      * @param table supplies the newest slot table
-     * @param lives returns the current incarnation of a peer; null if the peer is not in the view
+     * @param identities returns the current incarnation of a peer; null if the peer is not in the view
      * @param completed called, under the slot's lock, when a subscription starts for a peer that has a complete replica
      *     already. For replicas that become complete later, see {@link PeerStream#hasReachedAwaited}.
      */
     public InSyncReplicas(
             SlotStates states,
             Supplier<SlotTable> table,
-            Function<NodeId, @Nullable Identity> lives,
+            Function<NodeId, @Nullable Identity> identities,
             Runnable completed) {
         this.table = table;
-        this.lives = lives;
+        this.identities = identities;
         this.completed = completed;
         this.states = states;
     }
@@ -241,8 +241,8 @@ public final class InSyncReplicas {
     }
 
     private void require(int slot, NodeId peer) {
-        Identity life = lives.apply(peer);
-        if (life != null) {
+        Identity identity = identities.apply(peer);
+        if (identity != null) {
             Identity[] before = required[slot];
             int at = 0;
             while (at < before.length && !before[at].id().equals(peer)) {
@@ -250,7 +250,7 @@ public final class InSyncReplicas {
             }
             Identity[] replicas = new Identity[Math.max(before.length, at + 1)];
             System.arraycopy(before, 0, replicas, 0, before.length);
-            replicas[at] = life;
+            replicas[at] = identity;
             setRequired(slot, replicas);
         }
     }
@@ -267,7 +267,7 @@ public final class InSyncReplicas {
     }
 
     private boolean isLiveOwner(Identity replica, int slot) {
-        return replica.equals(lives.apply(replica.id())) && table.get().isOwner(replica.id(), slot);
+        return replica.equals(identities.apply(replica.id())) && table.get().isOwner(replica.id(), slot);
     }
 
     /** Forgets all required replicas, because another node serves the (locked) slot. */

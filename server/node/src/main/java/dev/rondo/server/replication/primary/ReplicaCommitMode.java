@@ -140,7 +140,7 @@ public final class ReplicaCommitMode implements CommitMode {
             if (previous instanceof Write before && hasSameStreams(before)) {
                 ends = before.ends;
             } else {
-                hurry();
+                flushStreams();
             }
             return this;
         }
@@ -154,18 +154,18 @@ public final class ReplicaCommitMode implements CommitMode {
         }
 
         /** Notes the ends of the streams, and sends what they have without delay. */
-        private void hurry() {
+        private void flushStreams() {
             ends = new long[followers.length];
             for (int i = 0; i < followers.length; i++) {
                 ends[i] = followers[i].stream.end();
-                followers[i].stream.hurry();
+                followers[i].stream.flush();
             }
         }
 
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             if (state == State.WAITING) {
-                state = decide(reconsiders);
+                state = decide(reevaluates);
             }
             return state != State.WAITING;
         }
@@ -189,7 +189,7 @@ public final class ReplicaCommitMode implements CommitMode {
          * Reads the acknowledgement of a subscription's stream first, and then whether the subscription is over. If the
          * subscription is not over, the acknowledgement means that the peer has applied the write.
          */
-        private State decide(boolean reconsiders) {
+        private State decide(boolean reevaluates) {
             boolean hasFollower = false;
             boolean isOver = false;
             for (int i = 0; i < followers.length; i++) {
@@ -207,7 +207,7 @@ public final class ReplicaCommitMode implements CommitMode {
             if (hasFollower && !isOver) {
                 return confirm();
             }
-            return reconsiders ? decideAnew() : State.WAITING;
+            return reevaluates ? decideAnew() : State.WAITING;
         }
 
         /**
@@ -258,7 +258,7 @@ public final class ReplicaCommitMode implements CommitMode {
                 for (InSyncReplicas.SlotSubscription subscription : present) {
                     inSyncReplicas.confirm(slot, subscription);
                 }
-                hurry();
+                flushStreams();
                 return State.WAITING;
             }
             if (!awaitsReplicas) {

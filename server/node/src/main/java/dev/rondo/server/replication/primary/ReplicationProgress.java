@@ -58,7 +58,7 @@ public final class ReplicationProgress {
                 ends.computeIfAbsent(subscription.stream, PeerStream::end);
             }
         }
-        ends.keySet().forEach(PeerStream::hurry);
+        ends.keySet().forEach(PeerStream::flush);
     }
 
     /**

@@ -67,7 +67,7 @@ public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Obje
      * Whether this state is newer than what the (locked) slot knows of the key. A transaction may delete and write a
      * key with the same version. Then the value wins.
      */
-    public boolean isNewsTo(Slot slot) {
+    public boolean isNewerThan(Slot slot) {
         if (isFlush) {
             return slot.deletions().flushedAt() < version;
         }

@@ -101,7 +101,7 @@ public final class RefusedSyncs {
     }
 
     /** The slots that the planner should give to other nodes, as a new set. */
-    public synchronized BitSet hopeless() {
+    public synchronized BitSet unplaceable() {
         long latestNs = nanoTime.getAsLong() - (memory.policy().isCache() ? EVICTION_NS : 0);
         BitSet slots = new BitSet();
         bySlot.forEach((slot, refusal) -> slots.set(slot, refusal.atNs - latestNs <= 0));

@@ -66,7 +66,7 @@ public final class ReplicaApplier {
     private final HandoverReceiver takeovers;
     private final BiConsumer<NodeId, BitSet> requestSync;
     private final LongSupplier nanoTime;
-    private final UnsyncedKeys doubtful = new UnsyncedKeys();
+    private final UnsyncedKeys unsynced = new UnsyncedKeys();
     private final ThreadLocal<Effects> effects = ThreadLocal.withInitial(Effects::new);
 
     public final LongAdder recordsApplied = new LongAdder();
@@ -227,7 +227,7 @@ public final class ReplicaApplier {
                 partArrived(from, state);
                 takeStates(record, key -> {
                             key.copyTo(slot);
-                            doubtful.came(slot, key.key());
+                            unsynced.came(slot, key.key());
                         })
                         .tell(journal, slot);
                 state.sync().updateReservation();
@@ -237,7 +237,7 @@ public final class ReplicaApplier {
                 return goesOn(from, state, record);
             }
             case SYNC_END -> {
-                if (!doubtful.clear(slot)) {
+                if (!unsynced.clear(slot)) {
                     invalidateDiverged(state);
                     return false;
                 }
@@ -264,7 +264,7 @@ public final class ReplicaApplier {
             state.sync().arriving = null;
             KeyState.of(whole).applyTo(slot);
             state.sync().updateReservation();
-            doubtful.came(slot, whole.key());
+            unsynced.came(slot, whole.key());
             journal.arrived(slot, whole.key());
         }
     }
@@ -291,8 +291,8 @@ public final class ReplicaApplier {
 
     private Position position(NodeId primary, RecordReader record) {
         long epoch = record.number();
-        Identity life = streams.life(primary);
-        Term term = life == null ? null : new Term(epoch, life);
+        Identity identity = streams.identityOf(primary);
+        Term term = identity == null ? null : new Term(epoch, identity);
         return new Position(term, TimelineHistory.read(record), record.number(), record.number());
     }
 
@@ -348,9 +348,9 @@ public final class ReplicaApplier {
 
     private void beginFullSync(NodeId from, SlotState state, Position position) {
         requests.end(state);
-        doubtful.clear(state.slot());
+        unsynced.clear(state.slot());
         position.applyTo(state);
-        state.follow(Phase.SYNCING, from, streams.life(from));
+        state.follow(Phase.SYNCING, from, streams.identityOf(from));
         partArrived(from, state);
     }
 
@@ -451,7 +451,7 @@ public final class ReplicaApplier {
     }
 
     private void synced(NodeId from, SlotState state) {
-        state.follow(Phase.IN_SYNC, from, streams.life(from));
+        state.follow(Phase.IN_SYNC, from, streams.identityOf(from));
         journal.completed(state.slot());
         listener.inventoryChanged();
     }
@@ -526,15 +526,15 @@ public final class ReplicaApplier {
         while (record.hasMore()) {
             if (record.next() == EffectPublisher.StateMark.CLEAR) {
                 slot.flush(version, false);
-                doubtful.clear(slot);
+                unsynced.clear(slot);
                 cleared = true;
                 continue;
             }
             KeyState key = KeyState.read(record, types);
             key.applyTo(slot);
-            doubtful.came(slot, key.key());
+            unsynced.came(slot, key.key());
             if (StoredKey.isWildcard(key.key())) {
-                doubtful.flushed(slot, StoredKey.databaseOf(key.key()));
+                unsynced.flushed(slot, StoredKey.databaseOf(key.key()));
             }
             replaced.add(key);
         }
@@ -559,7 +559,7 @@ public final class ReplicaApplier {
         Slot slot = state.slot();
         failedEffects.increment();
         log.warn("Slot {}: the replica differs from its primary, and will be compared", slot.index());
-        doubtful.clear(slot);
+        unsynced.clear(slot);
         invalidate(state);
         state.timeline().forgetPosition();
         slot.markInconsistent();
@@ -574,7 +574,7 @@ public final class ReplicaApplier {
             return false;
         }
         byte[][] keys = keysOf.apply(command);
-        return keys.length == 1 && doubtful.add(slot, keys[0]);
+        return keys.length == 1 && unsynced.add(slot, keys[0]);
     }
 
     /** Clears a replica after a fault, because its contents are useless. */

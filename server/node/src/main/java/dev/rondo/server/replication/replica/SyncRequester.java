@@ -105,7 +105,7 @@ public final class SyncRequester {
             boolean hasHeardSince = lastNs != request.sentAtNs;
             return hasHeardSince && quietNs < BUSY_NS && nowNs - request.sentAtNs < MAX_TURN_NS;
         }
-        return !request.isSent || quietNs < request.patienceNs;
+        return !request.isSent || quietNs < request.timeoutNs;
     }
 
     /**
@@ -283,7 +283,7 @@ public final class SyncRequester {
         }
         request.bytes = REQUEST_BYTES + digest.buckets() * Long.BYTES;
         request.buckets = digest.buckets();
-        request.patienceNs = QUIET_NS + digest.buckets() * BUCKET_NS;
+        request.timeoutNs = QUIET_NS + digest.buckets() * BUCKET_NS;
         send(request, SyncRequest.Form.DIGEST, stream);
         request.digest = null;
         queue.sent.add(request);

@@ -22,18 +22,18 @@ public final class PendingSyncRequest {
     public boolean hasReplica; // the answer relies on the slot's entries
     public boolean isSent;
     public long sentAtNs;
-    public long patienceNs;
+    public long timeoutNs;
     public int buckets;
     public int bytes; // this field and the next ones are confined to the sync thread
     public int attempts;
 
     public @Nullable SlotDigest digest;
 
-    public PendingSyncRequest(Slot slot, NodeId primary, long number, long patienceNs) {
+    public PendingSyncRequest(Slot slot, NodeId primary, long number, long timeoutNs) {
         this.slot = slot;
         this.primary = primary;
         this.number = number;
-        this.patienceNs = patienceNs;
+        this.timeoutNs = timeoutNs;
     }
 
     public SyncRequest as(SyncRequest.Form form) {

@@ -87,7 +87,7 @@ public final class PeerStream implements AutoCloseable {
 
     private volatile long lastAwaited; // written under this
     private long lastWanted; // guarded by this
-    private long lastHurried; // guarded by this
+    private long lastFlushed; // guarded by this
     private volatile boolean senderIdle;
     private volatile boolean isLingering;
     private volatile boolean urgent;
@@ -237,9 +237,9 @@ public final class PeerStream implements AutoCloseable {
     }
 
     /** Sends everything appended so far without collecting more, because a caller waits for its acknowledgement. */
-    public void hurry() {
+    public void flush() {
         synchronized (this) {
-            lastHurried = appended;
+            lastFlushed = appended;
         }
         urgent = true;
         wake();
@@ -413,10 +413,10 @@ public final class PeerStream implements AutoCloseable {
         int size = 0;
         boolean isTooSlow;
         long needed;
-        urgent = false; // reset before the queue is read, so that no later hurry() is lost
+        urgent = false; // reset before the queue is read, so that no later flush() is lost
         synchronized (this) {
             // A client needs its answer at once. A full sync needs it only after the last message in the queue.
-            needed = full.isEmpty() ? Math.max(lastWanted, lastHurried) : lastHurried;
+            needed = full.isEmpty() ? Math.max(lastWanted, lastFlushed) : lastFlushed;
             isTooSlow = overflowed;
             if (!overflowed && !full.isEmpty()) {
                 message = full.poll();

@@ -201,7 +201,7 @@ public final class Streams implements AutoCloseable {
         long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
         for (PeerStream stream : byPeer.values()) {
             long end = stream.end();
-            stream.hurry();
+            stream.flush();
             while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() - deadlineNs < 0) {
                 runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
             }
@@ -219,12 +219,12 @@ public final class Streams implements AutoCloseable {
     }
 
     /** The current incarnation of a peer; null if the peer is unreachable. */
-    public @Nullable Identity life(NodeId peer) {
+    public @Nullable Identity identityOf(NodeId peer) {
         return reachable.get(peer);
     }
 
     public boolean isIncarnation(NodeId peer, long incarnation) {
-        Identity known = life(peer);
+        Identity known = identityOf(peer);
         return known != null && known.incarnation() == incarnation;
     }
 

@@ -21,7 +21,7 @@ class LeaderWaitTimeoutTest {
         nowNs = startNs;
         assertFalse(leaderWaitTimeout.hasEnded(), "nobody waits");
         assertTrue(leaderWaitTimeout.mayWait(GROUP));
-        nowNs += LeaderWaitTimeout.PATIENCE_NS - 10;
+        nowNs += LeaderWaitTimeout.MAX_WAIT_NS - 10;
         assertTrue(leaderWaitTimeout.mayWait(GROUP));
         assertFalse(leaderWaitTimeout.hasEnded());
         nowNs += 20;
@@ -33,12 +33,12 @@ class LeaderWaitTimeoutTest {
     void theEndIsToldOnce() {
         leaderWaitTimeout.mayWait(GROUP);
         leaderWaitTimeout.mayWait(OTHER);
-        nowNs += 2 * LeaderWaitTimeout.PATIENCE_NS;
+        nowNs += 2 * LeaderWaitTimeout.MAX_WAIT_NS;
         assertTrue(leaderWaitTimeout.hasEnded());
         assertFalse(leaderWaitTimeout.hasEnded());
         assertFalse(leaderWaitTimeout.mayWait(GROUP));
         assertFalse(leaderWaitTimeout.mayWait(OTHER));
-        nowNs += 2 * LeaderWaitTimeout.PATIENCE_NS;
+        nowNs += 2 * LeaderWaitTimeout.MAX_WAIT_NS;
         assertFalse(leaderWaitTimeout.hasEnded());
         assertFalse(leaderWaitTimeout.mayWait(GROUP), "until there is a leader");
     }
@@ -46,11 +46,11 @@ class LeaderWaitTimeoutTest {
     @Test
     void aLeaderGivesTheNextRequestsNewTime() {
         leaderWaitTimeout.mayWait(GROUP);
-        nowNs += 2 * LeaderWaitTimeout.PATIENCE_NS;
+        nowNs += 2 * LeaderWaitTimeout.MAX_WAIT_NS;
         assertTrue(leaderWaitTimeout.hasEnded());
         leaderWaitTimeout.leaderFound(GROUP);
         assertTrue(leaderWaitTimeout.mayWait(GROUP));
-        nowNs += LeaderWaitTimeout.PATIENCE_NS / 2;
+        nowNs += LeaderWaitTimeout.MAX_WAIT_NS / 2;
         assertTrue(leaderWaitTimeout.mayWait(GROUP));
         assertFalse(leaderWaitTimeout.hasEnded());
     }
@@ -67,7 +67,7 @@ class LeaderWaitTimeoutTest {
         assertTrue(leaderWaitTimeout.mayWait(OTHER));
         assertFalse(leaderWaitTimeout.looked(GROUP, false), "it is told once");
 
-        nowNs += 2 * LeaderWaitTimeout.PATIENCE_NS;
+        nowNs += 2 * LeaderWaitTimeout.MAX_WAIT_NS;
         leaderWaitTimeout.looked(GROUP, true);
         assertTrue(leaderWaitTimeout.mayWait(GROUP), "for the election after the split");
     }

@@ -53,7 +53,7 @@ class LeaseRenewalTest {
 
     @Test
     void whileInDoubtTheOthersAreAskedAtEveryBeatUntilTheyHaveAnswered() {
-        leaseRenewal.doubt();
+        leaseRenewal.end();
         assertTrue(isOver(0));
         await().atMost(PATIENCE).until(() -> asked.get() >= 2);
         assertTrue(isOver(0), "a beat alone does not restore the lease");
@@ -63,7 +63,7 @@ class LeaseRenewalTest {
 
     @Test
     void anAnswerOlderThanTheLeaseRestoresNothing() {
-        leaseRenewal.doubt();
+        leaseRenewal.end();
         leaseRenewal.restore(System.nanoTime() - LENGTH_NS - 1);
         assertTrue(isOver(0));
     }
@@ -71,7 +71,7 @@ class LeaseRenewalTest {
     @Test
     void aQuestionThatFailsDoesNotEndThePulse() {
         fails = true;
-        leaseRenewal.doubt();
+        leaseRenewal.end();
         await().atMost(PATIENCE).until(() -> asked.get() >= 2);
     }
 }

@@ -95,7 +95,7 @@ public final class SimulatedMembers {
     // ---- the coordinator ----
 
     public void report(SimulatedNode node) {
-        node.hasNews = false;
+        node.hasChanged = false;
         SlotReport report = new SlotReport(node.member, node.table.epoch(), SlotTable.NONE, node.slotInventory());
         reports.put(node.id(), report);
     }

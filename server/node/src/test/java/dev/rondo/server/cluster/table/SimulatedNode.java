@@ -71,7 +71,7 @@ public final class SimulatedNode {
     /** While this is true, {@link #nextTable} waits. */
     boolean getsNoTables;
 
-    boolean hasNews;
+    boolean hasChanged;
     int urgentReports;
     final long largeValueBytes;
     private final ManualRuntime runtime;
@@ -216,7 +216,7 @@ public final class SimulatedNode {
             }
             handovers.tableChanged(previous, next);
             roles.apply(next, awayMembers.sideOf(id(), previous, next));
-            hasNews = true;
+            hasChanged = true;
         }
         return view != null || next != null;
     }
@@ -282,12 +282,12 @@ public final class SimulatedNode {
     private final class SlotEvents implements ReplicationListener {
         @Override
         public void inventoryChanged() {
-            hasNews = true;
+            hasChanged = true;
         }
 
         @Override
         public void replicasLost() {
-            hasNews = true;
+            hasChanged = true;
             urgentReports++;
         }
 

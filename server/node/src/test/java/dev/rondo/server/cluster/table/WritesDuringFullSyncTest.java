@@ -189,7 +189,7 @@ class WritesDuringFullSyncTest {
         MemoryReporter reporter = new MemoryReporter(replica.keyspace, replica.replication.refusedSyncs(), () -> 100);
         assertEquals(100, reporter.report().watermarkBytes());
         assertEquals(100, reporter.report().refillBytes());
-        assertFalse(reporter.hasNews());
+        assertFalse(reporter.hasChanged());
     }
 
     @Test

@@ -64,7 +64,7 @@ class WaitingCommitsTest {
 
     private record Named(String name, Set<String> failed) implements PendingCommit {
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             return true;
         }
 
@@ -141,7 +141,7 @@ class WaitingCommitsTest {
             int all = other.size();
             assertEquals(before + (isOn ? 3 : 1), all);
             Condition ofOther = other.take();
-            while (!ofOther.reconsider()) {
+            while (!ofOther.reevaluate()) {
                 Thread.sleep(1);
             }
             assertNull(ofOther.error(0, before));

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.raft.data.GroupKeys;
-import dev.rondo.server.cluster.raft.data.GroupState;
+import dev.rondo.server.cluster.raft.data.GroupReplica;
 import dev.rondo.server.cluster.raft.data.SlotRange;
 import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.command.IdleScript;
@@ -73,10 +73,10 @@ class CheckpointFileTest {
                 .toList();
     }
 
-    private static GroupState stateOf(Databases of) {
+    private static GroupReplica stateOf(Databases of) {
         GroupKeys keys =
                 new SlotRange(of, GROUP, () -> fail("no record comes"), (slot, version, nowMs, effect) -> null);
-        return new GroupState(keys, state -> {}, () -> fail("no record comes"), new Quarantine(of));
+        return new GroupReplica(keys, state -> {}, () -> fail("no record comes"), new Quarantine(of));
     }
 
     private static Databases load(Path file) throws IOException {

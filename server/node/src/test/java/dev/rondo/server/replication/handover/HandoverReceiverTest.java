@@ -105,7 +105,7 @@ class HandoverReceiverTest {
         slot.lock();
         try {
             state.become(Phase.MISSING);
-            state.follow(Phase.IN_SYNC, OLD_OWNER, streams.life(OLD_OWNER));
+            state.follow(Phase.IN_SYNC, OLD_OWNER, streams.identityOf(OLD_OWNER));
         } finally {
             slot.unlock();
         }

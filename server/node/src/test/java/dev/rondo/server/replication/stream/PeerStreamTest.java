@@ -146,13 +146,13 @@ class PeerStreamTest {
         sender.step();
         assertEquals(0, stream.backlog(), "nothing more to send");
         send.accept(10);
-        stream.hurry();
+        stream.flush();
         sender.step();
         assertEquals(0, stream.backlog(), "a client waits for a message that has left");
 
         send.accept(10);
         stream.append(record(new byte[5000]));
-        stream.hurry();
+        stream.flush();
         sender.step();
         sender.step();
         assertEquals(0, stream.backlog(), "a client waits for two messages");

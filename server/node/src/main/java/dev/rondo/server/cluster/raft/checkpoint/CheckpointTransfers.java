@@ -62,7 +62,7 @@ public final class CheckpointTransfers {
     }
 
     private final CheckpointFolder folder;
-    private final PeerSender lane;
+    private final PeerSender sender;
     private final Function<MemberId, @Nullable NodeId> nodes;
     private final LongSupplier nanoTime;
     private final Executor files;
@@ -81,14 +81,14 @@ public final class CheckpointTransfers {
      */
     public CheckpointTransfers(
             CheckpointFolder folder,
-            PeerSender lane,
+            PeerSender sender,
             Function<MemberId, @Nullable NodeId> nodes,
             LongSupplier nanoTime,
             Executor files,
             Predicate<Path> isSound) {
         this.isSound = isSound;
         this.folder = folder;
-        this.lane = lane;
+        this.sender = sender;
         this.nodes = nodes;
         this.nanoTime = nanoTime;
         this.files = files;
@@ -152,7 +152,7 @@ public final class CheckpointTransfers {
                     .setMinIndex(transfer.wanted.index())
                     .setOffset(transfer.size)
                     .build();
-            lane.send(node, PeerSender.Kind.CHECKPOINT_REQUEST, request.toByteArray());
+            sender.send(node, PeerSender.Kind.CHECKPOINT_REQUEST, request.toByteArray());
         }
     }
 
@@ -235,7 +235,7 @@ public final class CheckpointTransfers {
                     .setOffset(offset)
                     .setData(ByteString.copyFrom(part.array()))
                     .build();
-            lane.send(to, PeerSender.Kind.CHECKPOINT_PART, message.toByteArray());
+            sender.send(to, PeerSender.Kind.CHECKPOINT_PART, message.toByteArray());
             sentBytes.add(part.capacity());
         } catch (IOException e) {
             log.warn("Checkpoint {} of group {} can't be sent", snapshot, group, e);

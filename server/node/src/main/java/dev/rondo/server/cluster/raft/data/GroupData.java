@@ -42,13 +42,13 @@ public final class GroupData {
      */
     public GroupData(
             GroupParts parts,
-            List<GroupState> states,
+            List<GroupReplica> states,
             NodeOptions options,
             CommitRules rules,
             @Nullable Redirections redirections) {
         this.parts = parts;
         this.options = options;
-        List<GroupLog> logs = states.stream().map(GroupState::log).toList();
+        List<GroupLog> logs = states.stream().map(GroupReplica::log).toList();
         this.commits = new RaftCommits(logs, parts, rules, options.raft().acknowledgement(), redirections);
         for (int group = 0; group < states.size(); group++) {
             groups.add(new GroupStateMachine(group, parts, states.get(group)));
@@ -80,7 +80,7 @@ public final class GroupData {
         return state(group).log();
     }
 
-    GroupState state(int group) {
+    GroupReplica state(int group) {
         return groups.get(group).state();
     }
 

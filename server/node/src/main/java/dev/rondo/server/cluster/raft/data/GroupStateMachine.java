@@ -46,7 +46,7 @@ final class GroupStateMachine {
 
     private final int group;
     private final GroupParts parts;
-    private final GroupState state;
+    private final GroupReplica state;
     private final GroupLog log;
     private final ClientAccess access;
     private final LongAdder droppedRecords = new LongAdder();
@@ -71,7 +71,7 @@ final class GroupStateMachine {
     private int decliningTicks; // since it last needed none
     private boolean awaitsReload;
 
-    GroupStateMachine(int group, GroupParts parts, GroupState state) {
+    GroupStateMachine(int group, GroupParts parts, GroupReplica state) {
         this.group = group;
         this.parts = parts;
         this.state = state;
@@ -79,7 +79,7 @@ final class GroupStateMachine {
         this.access = state.access();
     }
 
-    GroupState state() {
+    GroupReplica state() {
         return state;
     }
 
@@ -292,12 +292,12 @@ final class GroupStateMachine {
 
     /** See {@link CheckpointWriter.Content}. */
     boolean write(Checkpoint checkpoint, Path file) throws IOException {
-        AtomicReference<GroupState.@Nullable Cut> taken = new AtomicReference<>();
+        AtomicReference<GroupReplica.@Nullable Cut> taken = new AtomicReference<>();
         betweenScripts(() -> {
             taken.set(state.cut());
             coveredIndex = Math.max(coveredIndex, checkpoint.snapshot().index());
         });
-        GroupState.Cut cut = taken.get();
+        GroupReplica.Cut cut = taken.get();
         if (cut != null) {
             cut.write(file);
         }

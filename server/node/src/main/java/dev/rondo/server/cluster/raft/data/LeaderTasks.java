@@ -26,7 +26,7 @@ final class LeaderTasks {
 
     private final int group;
     private final GroupParts parts;
-    private final GroupState state;
+    private final GroupReplica state;
     private final GroupStateMachine machine;
     private final RepairSender repairs;
     private final AtomicBoolean isRunning = new AtomicBoolean();

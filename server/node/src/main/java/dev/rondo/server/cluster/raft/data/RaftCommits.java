@@ -147,7 +147,7 @@ public final class RaftCommits implements CommitMode {
 
     /** Each group commits by itself. */
     @Override
-    public boolean allowsStrayWrites() {
+    public boolean allowsWritesToOtherSlots() {
         return logs.size() == 1;
     }
 
@@ -268,7 +268,7 @@ public final class RaftCommits implements CommitMode {
         }
 
         @Override
-        public boolean isDecided(boolean reconsiders) {
+        public boolean isDecided(boolean reevaluates) {
             return term == null || !mayBeConfirmed(term) || isConfirmed();
         }
 

@@ -572,7 +572,7 @@ public final class MemoryCluster {
             return term == null ? 0 : term.term();
         }
 
-        GroupState state() {
+        GroupReplica state() {
             return data.state(group());
         }
 

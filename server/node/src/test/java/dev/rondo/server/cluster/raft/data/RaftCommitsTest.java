@@ -96,7 +96,7 @@ class RaftCommitsTest {
         Condition third = ledger.take();
         assertFalse(both.decide());
         term.commit();
-        assertFalse(both.reconsider());
+        assertFalse(both.reevaluate());
         term.commit();
         assertTrue(both.decide());
         assertNull(both.error(0, 2));
@@ -275,7 +275,7 @@ class RaftCommitsTest {
         endTerm();
         requests.decide();
         cluster.pass(LONG);
-        assertTrue(requests.reconsider());
+        assertTrue(requests.reevaluate());
         assertEquals(IN_DOUBT, requests.error(0, 3));
         assertEquals("MOVED " + slot.index(), requests.error(3, 4));
     }
@@ -289,7 +289,7 @@ class RaftCommitsTest {
         endTerm();
         script.decide();
         cluster.pass(LONG);
-        assertTrue(script.reconsider());
+        assertTrue(script.reevaluate());
         assertNull(script.error(0, 2), "the client must not repeat it");
     }
 

@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
  * Everything that the log of a group describes. Applies records, and brings the state from and to checkpoints. The
  * methods must run one at a time. Only the digests of the scrub may be applied beside a script.
  */
-public final class GroupState {
+public final class GroupReplica {
     /** Stands for the keys of a failed effect that has named none. */
     public static final Key UNKNOWN_KEYS = GroupLog.SOURCE;
 
-    private static final Logger logger = LoggerFactory.getLogger(GroupState.class);
+    private static final Logger logger = LoggerFactory.getLogger(GroupReplica.class);
     private static final String OFFSET = "rondo-offset";
 
     /** The state after exactly one record. One of the methods must be called, and may run beside everything else. */
@@ -57,7 +57,7 @@ public final class GroupState {
     private final RepairReceiver repair;
     private final Scrub scrub;
 
-    public GroupState(GroupKeys keys, ClientAccess access, Supplier<CommandTable> commands, Quarantine quarantine) {
+    public GroupReplica(GroupKeys keys, ClientAccess access, Supplier<CommandTable> commands, Quarantine quarantine) {
         this.keys = keys;
         this.access = access;
         this.log = new GroupLog(keys, commands, access::stateChanged);

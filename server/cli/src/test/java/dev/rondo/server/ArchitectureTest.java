@@ -131,7 +131,7 @@ class ArchitectureTest {
             .resideInAPackage("dev.rondo.membership.placement..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("dev.rondo.membership.group..", "dev.rondo.membership.security..");
+            .resideInAnyPackage("dev.rondo.membership.bus..", "dev.rondo.membership.security..");
 
     @ArchTest
     static final ArchRule aSessionKnowsNoConnection = noClasses()
@@ -173,7 +173,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule onlyTheBusKnowsJGroups = noClasses()
             .that()
-            .resideOutsideOfPackage("dev.rondo.membership.group..")
+            .resideOutsideOfPackage("dev.rondo.membership.bus..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("org.jgroups..");

@@ -7,7 +7,7 @@ import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.group.Group;
+import dev.rondo.server.replicated.Group;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -3,7 +3,7 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.net.tls.TestAuthority;
 import dev.rondo.server.resp.Ascii;
 import java.io.UncheckedIOException;

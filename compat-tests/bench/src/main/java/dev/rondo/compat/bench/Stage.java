@@ -26,7 +26,7 @@ enum Stage {
     /** Going to sleep, waking up, and finding the connections that have input. */
     EVENT_LOOP("io/netty/channel/SingleThreadIoEventLoop"),
     // The next stages include the work of the stages above that they cause, such as a replica's work in a slot.
-    REPLICATION("dev/rondo/server/replication/", "dev/rondo/server/cluster/raft/", "dev/rondo/raft/"),
+    REPLICATION("dev/rondo/server/replication/", "dev/rondo/server/consensus/", "dev/rondo/raft/"),
     BUS("org/jgroups/", "dev/rondo/server/transport/", "dev/rondo/membership/"),
     DISK("dev/rondo/server/persistence/", "dev/rondo/raft/wal/DiskFolder"),
     HOUSEKEEPING("[housekeeping"),

@@ -2,7 +2,7 @@ package dev.rondo.compat.chaos;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.bus.ClusterListener;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.NodeLifecycle;

@@ -5,10 +5,10 @@ import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.Platform;
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.cluster.raft.data.ShadowKeyspace;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.data.ShadowKeyspace;
 import java.nio.file.Path;
 import java.util.Optional;
 

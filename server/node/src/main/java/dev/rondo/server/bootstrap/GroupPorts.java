@@ -1,14 +1,13 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.process.Housekeeping;
-import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.raft.ReplicatedForm;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.consensus.RaftCluster;
+import dev.rondo.server.consensus.ReplicatedForm;
 import dev.rondo.server.dispatch.NodeParts;
-import dev.rondo.server.group.Group;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
@@ -18,6 +17,7 @@ import dev.rondo.server.psync.PrimaryRole;
 import dev.rondo.server.relay.PrimaryRouter;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.relay.sentinel.Sentinel;
+import dev.rondo.server.replicated.Group;
 import dev.rondo.server.transport.Transport;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -9,9 +9,9 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.dispatch.SharedState;
-import dev.rondo.server.group.Group;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.psync.PrimaryRole;
+import dev.rondo.server.replicated.Group;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

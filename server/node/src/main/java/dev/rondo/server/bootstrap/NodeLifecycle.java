@@ -9,7 +9,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.group.Group;
+import dev.rondo.server.replicated.Group;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

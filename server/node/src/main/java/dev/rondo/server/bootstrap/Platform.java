@@ -1,6 +1,6 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.membership.group.GroupChannel;
+import dev.rondo.membership.bus.GroupChannel;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.Sockets;
 

@@ -1,14 +1,14 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.cluster.raft.ClusterClock;
-import dev.rondo.server.cluster.raft.GroupScheme;
-import dev.rondo.server.cluster.raft.PlacementSettings;
-import dev.rondo.server.cluster.raft.RaftCluster;
-import dev.rondo.server.cluster.raft.RaftFolder;
-import dev.rondo.server.cluster.raft.RaftForm;
-import dev.rondo.server.cluster.raft.RaftParts;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.ClusterClock;
+import dev.rondo.server.consensus.GroupScheme;
+import dev.rondo.server.consensus.PlacementSettings;
+import dev.rondo.server.consensus.RaftCluster;
+import dev.rondo.server.consensus.RaftFolder;
+import dev.rondo.server.consensus.RaftForm;
+import dev.rondo.server.consensus.RaftParts;
 import java.io.IOException;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -2,12 +2,12 @@ package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.bootstrap.state.ClusterState;
-import dev.rondo.server.cluster.raft.GroupScheme;
-import dev.rondo.server.cluster.raft.RaftFolder;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.GroupScheme;
+import dev.rondo.server.consensus.RaftFolder;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.AofReplayer;

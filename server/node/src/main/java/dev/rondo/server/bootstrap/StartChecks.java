@@ -1,12 +1,12 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
-import dev.rondo.server.cluster.raft.GroupScheme;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SavePoints;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.jvm.Sizing;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.bus.ClusterListener;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;

@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.ClusterVersion;
-import dev.rondo.membership.group.BusConfig;
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.BusConfig;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;

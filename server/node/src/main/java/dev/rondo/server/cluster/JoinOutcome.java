@@ -1,6 +1,6 @@
 package dev.rondo.server.cluster;
 
-import dev.rondo.membership.group.Cluster;
+import dev.rondo.membership.bus.Cluster;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;

@@ -2,7 +2,7 @@ package dev.rondo.server.cluster;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
-import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.bus.ClusterListener;
 import java.util.List;
 import java.util.Set;
 

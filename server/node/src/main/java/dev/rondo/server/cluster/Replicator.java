@@ -1,7 +1,7 @@
 package dev.rondo.server.cluster;
 
-import dev.rondo.membership.group.BusConfig;
-import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.bus.BusConfig;
+import dev.rondo.membership.bus.ClusterListener;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.metrics.Watchdog;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.metrics.Watchdog;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.replication.stream.ReplicationTransport;
 import dev.rondo.server.replication.stream.StreamEndpoint;
 import dev.rondo.server.transport.Purpose;

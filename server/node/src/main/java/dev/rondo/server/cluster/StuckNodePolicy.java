@@ -1,6 +1,6 @@
 package dev.rondo.server.cluster;
 
-import dev.rondo.membership.group.NodeCondition;
+import dev.rondo.membership.bus.NodeCondition;
 import dev.rondo.server.metrics.Watchdog.Verdict;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package dev.rondo.server.console;
 
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.command.CommandTable;

@@ -2,9 +2,9 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.server.encoding.Glob;
+import dev.rondo.server.gateway.proto.SubscriberProtos.Count;
+import dev.rondo.server.gateway.proto.SubscriberProtos.CountUpdate;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.proto.SubscriberProtos.Count;
-import dev.rondo.server.proto.SubscriberProtos.CountUpdate;
 import dev.rondo.server.pubsub.Kind;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package dev.rondo.server.gateway;
 
 import com.google.protobuf.ByteString;
+import dev.rondo.server.gateway.proto.SubscriberProtos.Count;
+import dev.rondo.server.gateway.proto.SubscriberProtos.CountUpdate;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.proto.SubscriberProtos.Count;
-import dev.rondo.server.proto.SubscriberProtos.CountUpdate;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Kind;
 import java.util.ArrayDeque;

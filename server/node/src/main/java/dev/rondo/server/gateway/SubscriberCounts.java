@@ -2,9 +2,9 @@ package dev.rondo.server.gateway;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.gateway.proto.SubscriberProtos.CountMessage;
+import dev.rondo.server.gateway.proto.SubscriberProtos.CountUpdate;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.proto.SubscriberProtos.CountMessage;
-import dev.rondo.server.proto.SubscriberProtos.CountUpdate;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.pubsub.RemoteSubscribers;

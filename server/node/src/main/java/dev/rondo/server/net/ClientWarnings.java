@@ -1,6 +1,6 @@
 package dev.rondo.server.net;
 
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.runtime.NodeRuntime;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -6,7 +6,7 @@ import static io.netty.handler.codec.http.HttpHeaderNames.CONNECTION;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_LENGTH;
 import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_TYPE;
 
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.runtime.NodeRuntime;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;

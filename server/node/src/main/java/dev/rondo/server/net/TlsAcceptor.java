@@ -1,6 +1,6 @@
 package dev.rondo.server.net;
 
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.tls.ServerTls;
 import io.netty.channel.Channel;

@@ -2,7 +2,7 @@ package dev.rondo.server.state;
 
 import com.google.protobuf.ByteString;
 import dev.rondo.server.jvm.Sha256;
-import dev.rondo.server.proto.StateProtos;
+import dev.rondo.server.state.proto.StateProtos;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -2,7 +2,7 @@ package dev.rondo.server.state;
 
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.file.FileFormat;
-import dev.rondo.server.proto.StateProtos;
+import dev.rondo.server.state.proto.StateProtos;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import com.google.protobuf.ByteString;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.proto.StateProtos.StateStatus;
+import dev.rondo.server.state.proto.StateProtos.StateStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package dev.rondo.server.transport;
 
 import dev.rondo.membership.Identity;
-import dev.rondo.membership.group.LinkCut;
+import dev.rondo.membership.bus.LinkCut;
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.proto.TransportProtos.Receipt;
+import dev.rondo.server.transport.proto.TransportProtos.Receipt;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -1,7 +1,7 @@
 package dev.rondo.server.transport;
 
-import dev.rondo.membership.group.LinkCut;
-import dev.rondo.server.proto.TransportProtos.Receipt;
+import dev.rondo.membership.bus.LinkCut;
+import dev.rondo.server.transport.proto.TransportProtos.Receipt;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;

@@ -2,7 +2,7 @@ package dev.rondo.server.transport;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.LinkCut;
+import dev.rondo.membership.bus.LinkCut;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

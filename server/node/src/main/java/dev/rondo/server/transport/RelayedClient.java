@@ -3,7 +3,7 @@ package dev.rondo.server.transport;
 import dev.rondo.membership.Identity;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Origin;
-import dev.rondo.server.proto.TransportProtos.RelayHeader;
+import dev.rondo.server.transport.proto.TransportProtos.RelayHeader;
 import java.util.List;
 
 /**

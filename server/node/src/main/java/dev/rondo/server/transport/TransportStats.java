@@ -1,6 +1,6 @@
 package dev.rondo.server.transport;
 
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.runtime.NodeRuntime;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.NodeCondition;
+import dev.rondo.membership.bus.NodeCondition;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.table.PlannerAuthority;
 import dev.rondo.server.metrics.Watchdog.Verdict;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.Commands;
-import dev.rondo.server.cluster.raft.data.ShadowKeyspace;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.consensus.data.ShadowKeyspace;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.encoding.StringValue;

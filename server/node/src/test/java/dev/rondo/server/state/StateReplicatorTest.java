@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.proto.StateProtos.StateStatus;
+import dev.rondo.server.state.proto.StateProtos.StateStatus;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

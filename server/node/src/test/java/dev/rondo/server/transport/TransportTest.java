@@ -13,8 +13,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.LinkCut;
-import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.bus.LinkCut;
+import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.server.transport.TestNodes.Node;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -2,7 +2,7 @@ package dev.rondo.compat.chaos.bytes;
 
 import dev.rondo.lua.Prototype;
 import dev.rondo.lua.SyntaxError;
-import dev.rondo.membership.group.BusParsers;
+import dev.rondo.membership.bus.BusParsers;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.AclFile;
 import dev.rondo.server.acl.AclRules;

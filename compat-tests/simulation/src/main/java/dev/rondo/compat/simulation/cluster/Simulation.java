@@ -1,6 +1,6 @@
 package dev.rondo.compat.simulation.cluster;
 
-import dev.rondo.compat.simulation.group.Groups;
+import dev.rondo.compat.simulation.bus.Groups;
 import dev.rondo.compat.simulation.kernel.Limits;
 import dev.rondo.compat.simulation.kernel.Scheduler;
 import dev.rondo.compat.simulation.network.BlockingSocket;

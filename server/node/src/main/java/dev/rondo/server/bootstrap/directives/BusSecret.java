@@ -1,6 +1,6 @@
 package dev.rondo.server.bootstrap.directives;
 
-import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;

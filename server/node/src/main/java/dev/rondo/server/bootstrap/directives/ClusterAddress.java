@@ -3,7 +3,7 @@ package dev.rondo.server.bootstrap.directives;
 import dev.rondo.membership.ClusterSettings;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.KnownPeers;

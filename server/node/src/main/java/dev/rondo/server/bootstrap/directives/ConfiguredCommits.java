@@ -1,10 +1,10 @@
 package dev.rondo.server.bootstrap.directives;
 
-import dev.rondo.server.cluster.raft.group.GroupPlanner;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.consensus.placement.GroupPlanner;
 
 /** The rules for commits, as the directives define them at present. Thread-safe. */
 public final class ConfiguredCommits implements CommitRules {

@@ -1,7 +1,7 @@
 package dev.rondo.server.bootstrap.process;
 
 import dev.rondo.membership.HostPort;
-import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.FileFormat;

@@ -26,7 +26,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     /** Loggers whose usual messages say nothing to the operator of a node. */
     private static final Map<String, Level> QUIET = Map.of(
             "org.jgroups", Level.WARN,
-            "dev.rondo.membership.group.BusTcp", Level.WARN,
+            "dev.rondo.membership.bus.BusTcp", Level.WARN,
             "org.jgroups.protocols.NAKACK4", Level.ERROR,
             // These two complain at each start on a machine that has only loopback.
             "org.jgroups.stack.Configurator", Level.ERROR,

@@ -2,7 +2,7 @@ package dev.rondo.server.bootstrap.recovery;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.server.cluster.raft.data.GroupReplica;
+import dev.rondo.server.consensus.data.GroupReplica;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.dispatch.Quarantine;

@@ -3,7 +3,7 @@ package dev.rondo.server.bootstrap.state;
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
-import dev.rondo.membership.group.RateLimitedWarning;
+import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;

@@ -4,7 +4,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 import static dev.rondo.server.command.CommandSpec.subcommand;
 
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.shard.ShardService;

@@ -2,7 +2,7 @@ package dev.rondo.server.cluster.routing;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.bus.ClusterListener;
 import dev.rondo.membership.placement.report.MemoryReport;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;

@@ -6,7 +6,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotSetCodec;
 import dev.rondo.membership.proto.PlacementProtos;
-import dev.rondo.server.proto.ClaimProtos.Claim;
+import dev.rondo.server.cluster.proto.ClaimProtos.Claim;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package dev.rondo.server.cluster.safety;
 
 import dev.rondo.membership.Member;
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.proto.SafetyProtos.Request;
-import dev.rondo.server.proto.SafetyProtos.Status.Intent;
+import dev.rondo.server.cluster.proto.SafetyProtos.Request;
+import dev.rondo.server.cluster.proto.SafetyProtos.Status.Intent;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;

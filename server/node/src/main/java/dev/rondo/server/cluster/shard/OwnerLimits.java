@@ -2,12 +2,12 @@ package dev.rondo.server.cluster.shard;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
+import dev.rondo.server.cluster.proto.AllowanceProtos.Eviction;
+import dev.rondo.server.cluster.proto.AllowanceProtos.Report;
 import dev.rondo.server.cluster.shard.EvictionShares.Holding;
 import dev.rondo.server.keyspace.EvictionRequests;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.memory.MemoryLimits.Evictors;
-import dev.rondo.server.proto.AllowanceProtos.Eviction;
-import dev.rondo.server.proto.AllowanceProtos.Report;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;

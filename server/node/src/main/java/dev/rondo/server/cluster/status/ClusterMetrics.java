@@ -2,7 +2,7 @@ package dev.rondo.server.cluster.status;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.membership.group.LinkStats;
+import dev.rondo.membership.bus.LinkStats;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.commit.CommitStats;

@@ -2,8 +2,8 @@ package dev.rondo.server.cluster.stream;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.membership.group.BusConfig;
-import dev.rondo.membership.group.ClusterListener;
+import dev.rondo.membership.bus.BusConfig;
+import dev.rondo.membership.bus.ClusterListener;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.ClusterService;

@@ -2,8 +2,8 @@ package dev.rondo.server.replication.merge;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.proto.ReplicationProtos.MergeAnswer;
 import dev.rondo.server.replication.fullsync.FullSyncSender;
+import dev.rondo.server.replication.proto.ReplicationProtos.MergeAnswer;
 import dev.rondo.server.replication.state.ReplicationSettings;
 import dev.rondo.server.replication.state.SlotStates;
 import dev.rondo.server.replication.stream.PeerStream;

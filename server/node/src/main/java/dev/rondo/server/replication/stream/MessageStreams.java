@@ -2,8 +2,8 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
 import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;

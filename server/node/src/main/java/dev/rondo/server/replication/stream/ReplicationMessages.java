@@ -1,10 +1,10 @@
 package dev.rondo.server.replication.stream;
 
-import dev.rondo.server.proto.ReplicationProtos.Acknowledgement;
-import dev.rondo.server.proto.ReplicationProtos.HandoverAnswers;
-import dev.rondo.server.proto.ReplicationProtos.MergeAnswer;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
-import dev.rondo.server.proto.ReplicationProtos.ServedSlots;
+import dev.rondo.server.replication.proto.ReplicationProtos.Acknowledgement;
+import dev.rondo.server.replication.proto.ReplicationProtos.HandoverAnswers;
+import dev.rondo.server.replication.proto.ReplicationProtos.MergeAnswer;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.proto.ReplicationProtos.ServedSlots;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

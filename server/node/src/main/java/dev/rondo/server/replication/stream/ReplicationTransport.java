@@ -1,7 +1,7 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 
 /** Sends messages to other nodes. Thread-safe. Must not be called on an event loop. */
 public interface ReplicationTransport {

@@ -2,7 +2,7 @@ package dev.rondo.server.replication.stream;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 import java.util.Map;
 
 /** This node's end of the streams to and from all other nodes. Thread-safe. */

@@ -1,7 +1,7 @@
 package dev.rondo.server.replication.stream;
 
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.NavigableMap;

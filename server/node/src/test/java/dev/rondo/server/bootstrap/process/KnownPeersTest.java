@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.membership.group.BusConfig;
+import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.server.config.StartException;
 import java.io.IOException;
 import java.nio.file.Files;

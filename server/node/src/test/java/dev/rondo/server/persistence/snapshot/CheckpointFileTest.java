@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.cluster.raft.data.GroupKeys;
-import dev.rondo.server.cluster.raft.data.GroupReplica;
-import dev.rondo.server.cluster.raft.data.SlotRange;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
 import dev.rondo.server.command.IdleScript;
 import dev.rondo.server.command.PrimaryAndReplica;
 import dev.rondo.server.command.RandomCommand;
+import dev.rondo.server.consensus.data.GroupKeys;
+import dev.rondo.server.consensus.data.GroupReplica;
+import dev.rondo.server.consensus.data.SlotRange;
+import dev.rondo.server.consensus.placement.SlotGroups;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Entry;

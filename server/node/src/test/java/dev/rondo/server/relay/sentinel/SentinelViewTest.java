@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
-import dev.rondo.server.group.GroupMember;
+import dev.rondo.server.replicated.GroupMember;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.ManualRuntime;
-import dev.rondo.server.proto.ReplicationProtos.ReplicationControl;
+import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.consensus.placement.SlotGroups;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.Collectors;

@@ -17,7 +17,7 @@ import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.simulation.scenario.replay.PlantedBugs;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.consensus.placement.SlotGroups;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.SlotOwners;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import dev.rondo.server.cluster.raft.group.SlotGroups;
+import dev.rondo.server.consensus.placement.SlotGroups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,0 @@
-/** Writes the checkpoints that shorten Raft logs, and fetches them from leaders. */
-@NullMarked
-package dev.rondo.server.cluster.raft.checkpoint;
-
-import org.jspecify.annotations.NullMarked;

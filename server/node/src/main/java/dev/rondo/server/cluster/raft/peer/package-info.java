@@ -1,5 +1,0 @@
-/** Heartbeats and messages between the nodes of a Raft cluster. */
-@NullMarked
-package dev.rondo.server.cluster.raft.peer;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+package dev.rondo.server.consensus;
+
+import dev.rondo.membership.Member;
+import dev.rondo.runtime.Guard;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.replicated.Group;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one orderly switch at a time, on a thread of its own: first the drains, then the transfer. Thread-safe. */
+final class PrimarySwitch {
+    private static final Logger log = LoggerFactory.getLogger(PrimarySwitch.class);
+
+    /** Each attempt disturbs the clients, so the node waits before it tries again by itself. */
+    private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final NodeRuntime runtime;
+    private final List<Group.Drain> drains = new CopyOnWriteArrayList<>();
+    private final Runnable prepare;
+    private final Supplier<Member> transfer;
+    private @Nullable CompletableFuture<Member> last; // guarded by this
+    private volatile boolean isForced;
+    private volatile long endedAtNs;
+
+    /**
+     * @param prepare runs before the drains, and may wait
+     * @param transfer waits for the new primary and returns it, or throws
+     */
+    PrimarySwitch(NodeRuntime runtime, Runnable prepare, Supplier<Member> transfer) {
+        this.runtime = runtime;
+        this.prepare = prepare;
+        this.transfer = transfer;
+    }
+
+    void add(Group.Drain drain) {
+        drains.add(drain);
+    }
+
+    synchronized boolean isUnderWay() {
+        return last != null && !last.isDone();
+    }
+
+    /**
+     * Begins a switch, or returns the one that is under way.
+     *
+     * @param forces whether it goes on although requests still run when the drains give up
+     */
+    synchronized CompletableFuture<Member> begin(boolean forces) {
+        isForced = forces || isForced && isUnderWay();
+        if (last == null || last.isDone()) {
+            last = CompletableFuture.supplyAsync(this::run, task -> runtime.spawn("primary-switch", task));
+        }
+        return last.copy();
+    }
+
+    /** Forces a switch, unless one has just failed. */
+    synchronized void beginWhenRested() {
+        if (last == null || !last.isCompletedExceptionally() || runtime.nanoTime() - endedAtNs > PAUSE_NS) {
+            begin(true);
+        }
+    }
+
+    private Member run() {
+        prepare.run();
+        try {
+            drain();
+            return transfer.get();
+        } catch (RuntimeException e) {
+            log.warn("The switch of the primary has failed: {}", e.getMessage());
+            throw e;
+        } finally {
+            endedAtNs = runtime.nanoTime();
+            drains.forEach(each -> Guard.run(log, "Clients can't go on after a switch", each::end));
+        }
+    }
+
+    private void drain() {
+        try {
+            runtime.join(CompletableFuture.allOf(
+                    drains.stream().map(Group.Drain::begin).toArray(CompletableFuture<?>[]::new)));
+        } catch (CompletionException e) {
+            if (!isForced) {
+                throw new IllegalStateException("A request still runs after shutdown-timeout.", e);
+            }
+            log.warn("The primary changes although a request still runs after shutdown-timeout");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Heartbeats and messages between the nodes of a Raft cluster. */
+@NullMarked
+package dev.rondo.server.consensus.peer;
+
+import org.jspecify.annotations.NullMarked;

@@ -138,6 +138,41 @@
       </dependency>
       <dependency>
         <groupId>dev.rondo</groupId>
+        <artifactId>rondo-network</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-engine</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-persistence</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-consensus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-proxy</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
         <artifactId>rondo-node</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -168,6 +203,41 @@
       <dependency>
         <groupId>dev.rondo</groupId>
         <artifactId>rondo-raft</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-network</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-engine</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-persistence</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-replication</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.rondo</groupId>
+        <artifactId>rondo-consensus</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>

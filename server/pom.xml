@@ -22,6 +22,13 @@
     <module>modules</module>
     <module>lua</module>
     <module>raft</module>
+    <module>network</module>
+    <module>engine</module>
+    <module>persistence</module>
+    <module>replication</module>
+    <module>consensus</module>
+    <module>proxy</module>
+    <module>console</module>
     <module>node</module>
     <module>cli</module>
     <module>junit</module>

@@ -25,6 +25,16 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-network</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-engine</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

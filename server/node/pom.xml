@@ -25,15 +25,15 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
-      <artifactId>rondo-lua</artifactId>
+      <artifactId>rondo-consensus</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
-      <artifactId>rondo-raft</artifactId>
+      <artifactId>rondo-proxy</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
-      <artifactId>rondo-membership</artifactId>
+      <artifactId>rondo-console</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
@@ -51,71 +51,38 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-javalite</artifactId>
-    </dependency>
-    <!-- Reads the private keys that OpenSSL writes. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcpkix-jdk18on</artifactId>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-network</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-handler</artifactId>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-engine</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-redis</artifactId>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-persistence</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-replication</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-model</artifactId>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-consensus</artifactId>
+      <type>test-jar</type>
     </dependency>
     <dependency>
       <groupId>io.prometheus</groupId>
       <artifactId>prometheus-metrics-exposition-textformats</artifactId>
     </dependency>
-    <!-- The charts of the console. -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <scope>runtime</scope>
-    </dependency>
     <!-- A program that embeds a node keeps its own logging. -->
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <!-- Only for backups to S3. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>s3</artifactId>
-      <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
       <optional>true</optional>
     </dependency>
     <!-- Brings a parser for the log in JSON. -->
@@ -125,13 +92,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>com.github.os72</groupId>
-        <artifactId>protoc-jar-maven-plugin</artifactId>
-      </plugin>
-    </plugins>
-  </build>
 </project>

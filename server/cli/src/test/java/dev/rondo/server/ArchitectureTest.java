@@ -59,25 +59,22 @@ class ArchitectureTest {
             List.of("commit"),
             List.of("command"),
             List.of("eviction"),
-            // node
-            List.of("net", "acl", "pubsub", "metrics", "proto", "group"),
-            List.of("transport", "config", "client", "scripting", "state"),
-            List.of("persistence", "replication", "console"),
+            // network
+            List.of("net"),
+            List.of("transport"),
+            // engine
+            List.of("acl", "pubsub", "metrics"),
+            List.of("config", "client", "scripting"),
             List.of("dispatch"),
+            List.of("command.connection", "command.migrate", "command.script", "console"),
+            // persistence
+            List.of("persistence"),
             List.of("backup"),
-            List.of("psync"),
+            // replication
+            List.of("replication", "psync", "state", "replicated"),
+            List.of("cluster"),
             // Only the assembly knows these, and so the rest knows data types only through their seam.
-            List.of(
-                    "types",
-                    "modules",
-                    "cluster",
-                    "gateway",
-                    "relay",
-                    "metrics.node",
-                    "command.admin",
-                    "command.connection",
-                    "command.migrate",
-                    "command.script"),
+            List.of("types", "modules", "consensus", "gateway", "relay", "metrics.node", "command.admin"),
             List.of("bootstrap"),
             List.of(""), // the public API
             List.of("cli"));

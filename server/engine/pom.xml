@@ -1,0 +1,46 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.rondo</groupId>
+    <artifactId>rondo-server-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+
+  <artifactId>rondo-engine</artifactId>
+  <name>Rondo engine</name>
+  <description>One server: sessions, dispatch, users, pub/sub, scripts, directives and metrics</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-network</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-lua</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.prometheus</groupId>
+      <artifactId>prometheus-metrics-model</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-core</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-types</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>ch.qos.logback</groupId>
+      <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -12,16 +12,12 @@
 
   <artifactId>rondo-console</artifactId>
   <name>Rondo console</name>
-  <description>The web console, and the server for metrics and probes</description>
+  <description>The web console</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
       <artifactId>rondo-engine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-codec-http</artifactId>
     </dependency>
     <!-- The charts of the console. -->
     <dependency>

@@ -34,6 +34,11 @@
     </dependency>
     <dependency>
       <groupId>dev.rondo</groupId>
+      <artifactId>rondo-network</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
       <artifactId>rondo-types</artifactId>
       <scope>test</scope>
     </dependency>

@@ -177,7 +177,9 @@ public final class CallKeys {
         Slot home = slotOf(key);
         if (present == null) {
             return add(
-                    home, key, StringValue.padded(old, minLength, home.memory().allocator().chunks()));
+                    home,
+                    key,
+                    StringValue.padded(old, minLength, home.memory().allocator().chunks()));
         }
         StringEditing.prepare(home, present, minLength);
         return present;

@@ -94,8 +94,7 @@ public final class CallMemory {
         call.effects().requireRoom(0, 0);
         long scriptEffectBytes = call.effects().scriptBytes();
         // The effects of a script stay on the heap until it ends, and are then encoded.
-        boolean hasTooManyEffects =
-                !policy.mayCopy(scriptEffectBytes);
+        boolean hasTooManyEffects = !policy.mayCopy(scriptEffectBytes);
         if (hasTooManyEffects
                 || call.spec().is(Flag.DENYOOM) && !policy.mayGrowBy(Effects.sizeBytes(call.arguments()))) {
             throw new CommandException(Errors.OUT_OF_MEMORY);

@@ -1,6 +1,5 @@
 package dev.rondo.server.dispatch;
 
-
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;

@@ -147,11 +147,6 @@ public final class LeaderTerm {
         return committed;
     }
 
-    /** Whether all changes that the machine has made in this term are committed. */
-    public boolean isAllCommitted() {
-        return committed >= proposed && !hasDiverged;
-    }
-
     /** The number of the last record that a reply may report. */
     public long acknowledged() {
         return switch (options.raft().acknowledgement()) {

@@ -115,7 +115,7 @@ class PacketCodecTest {
         assertEquals(
                 List.of(0, 5000),
                 Stream.of(PacketCodec.encode(messages))
-                        .filter(piece -> piece.array() == block)
+                        .filter(piece -> piece.arrayOffset() == 0 && piece.array() == block)
                         .map(ByteBuffer::position)
                         .toList());
         for (int follower = 0; follower < 2; follower++) { // sending moves the positions of the pieces only

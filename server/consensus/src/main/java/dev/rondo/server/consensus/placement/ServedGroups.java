@@ -40,11 +40,6 @@ public final class ServedGroups {
         capacityBytes = bytes;
     }
 
-    /** Whether any group takes no writes because of full disks. */
-    public boolean lacksDisk() {
-        return withoutDisk != 0;
-    }
-
     /** The number of requests that were refused because of full disks. */
     public long diskRefusals() {
         return diskRefusals.sum();

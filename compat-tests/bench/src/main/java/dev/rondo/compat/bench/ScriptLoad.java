@@ -1,6 +1,5 @@
 package dev.rondo.compat.bench;
 
-import dev.rondo.compat.checks.cluster.Request;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.resp.Ascii;
 import java.security.MessageDigest;

@@ -88,7 +88,7 @@ public final class Commands {
         all.addAll(new DebugCommands(parts).commands());
         all.addAll(new MemoryCommands(parts).commands());
         all.addAll(ModuleCommands.commands(() -> parts.node().get().commands()));
-        all.addAll(new SnapshotCommands(parts, storage).commands());
+        all.addAll(new SnapshotCommands(storage).commands());
         all.addAll(new MigrateCommand(parts).commands());
 
         all.addAll(new ObserverCommands(parts).commands());

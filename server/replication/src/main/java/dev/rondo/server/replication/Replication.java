@@ -4,7 +4,6 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
@@ -66,7 +65,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Replication implements SlotHistory, StreamEndpoint {
 
-    private final NodeRuntime runtime;
     private final ReplicationSettings settings;
     private final Identity self;
     private final Keyspace keyspace;
@@ -108,7 +106,7 @@ public final class Replication implements SlotHistory, StreamEndpoint {
             EffectApplier applier,
             ReplicationListener listener,
             PublishedMessages.Sink sink) {
-        this.runtime = settings.runtime();
+
         this.settings = settings;
         this.self = new Identity(self, firstStreamId);
         this.keyspace = keyspace;

@@ -84,10 +84,10 @@ public sealed interface LogRecord {
         }
     }
 
-    /** @param key a {@link StoredKey} */
+    /** The digest of one key, which is a {@link StoredKey}. */
     record KeyDigest(byte[] key, boolean hasContent, long digest) {}
 
-    /** @param body the script that EVAL has added to the cache; null if SCRIPT FLUSH has emptied the cache */
+    /** A script that EVAL has added to the cache. The body is null if SCRIPT FLUSH has emptied the cache. */
     record Script(byte @Nullable [] body) implements LogRecord {}
 
     static RecordWriter begin(byte kind) {

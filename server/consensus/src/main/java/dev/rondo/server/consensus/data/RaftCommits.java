@@ -81,7 +81,7 @@ public final class RaftCommits implements CommitMode {
 
     @Override
     public CommitPath path() {
-        return this::append;
+        return (effects, nowMs) -> append(effects, nowMs); // nobody waits for the proposal
     }
 
     @Override

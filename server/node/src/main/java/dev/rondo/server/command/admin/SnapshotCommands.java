@@ -10,7 +10,6 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
-import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.snapshot.Snapshots;
@@ -31,11 +30,10 @@ public final class SnapshotCommands {
                     + " cluster with 'rondo backup' or 'rondo export'.";
     private static final long MS_PER_S = 1000;
 
-    private final NodeParts parts;
     private final Storage storage;
 
-    public SnapshotCommands(NodeParts parts, Storage storage) {
-        this.parts = parts;
+    public SnapshotCommands(Storage storage) {
+
         this.storage = storage;
     }
 

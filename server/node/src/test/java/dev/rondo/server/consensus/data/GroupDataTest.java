@@ -129,7 +129,7 @@ class GroupDataTest {
 
     @Test
     void aWriteThatEndsAfterItsTermIsRefusedAndRolledBack() {
-        Node primary = start("async");
+        start("async");
         Node replica = group.replicas().get(0);
 
         assertEquals(RaftCommits.ROLLED_BACK, replica.run(0, "DEL queue").error());

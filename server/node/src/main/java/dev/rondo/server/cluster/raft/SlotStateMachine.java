@@ -54,6 +54,9 @@ public final class SlotStateMachine implements StateMachine {
         boolean isMember;
         boolean isLoaded;
 
+        /** Whether the state comes from a checkpoint, and still lacks the log after it. So it can be of any age. */
+        boolean isReplaying;
+
         @Nullable NodeId leader;
         /** The last term of this node, if the state has changes of it that may never be committed. */
         @Nullable LeaderTerm uncommitted;
@@ -157,8 +160,19 @@ public final class SlotStateMachine implements StateMachine {
         synchronized (parts[group]) {
             parts[group].isMember = true;
             parts[group].isLoaded = yes;
+            parts[group].isReplaying = true;
             parts[group].uncommitted = null;
             follow(group);
+        }
+    }
+
+    @Override
+    public void replayed(int group) {
+        synchronized (parts[group]) {
+            parts[group].isReplaying = false;
+            if (served.of(group) == null) {
+                follow(group);
+            }
         }
     }
 
@@ -217,6 +231,7 @@ public final class SlotStateMachine implements StateMachine {
         served.begin(group, term);
         synchronized (parts[group]) {
             parts[group].uncommitted = null;
+            parts[group].isReplaying = false;
             parts[group].leader = null;
             for (Slot slot : SlotGroups.slots(keyspace, group)) {
                 locked(slot, () -> {
@@ -301,7 +316,7 @@ public final class SlotStateMachine implements StateMachine {
     }
 
     private static Phase phase(Part part) {
-        if (!part.isLoaded || part.uncommitted != null) {
+        if (!part.isLoaded || part.isReplaying || part.uncommitted != null) {
             return part.isMember ? Phase.MISSING : Phase.ABSENT;
         }
         return part.leader == null ? Phase.ORPHANED : Phase.IN_SYNC;

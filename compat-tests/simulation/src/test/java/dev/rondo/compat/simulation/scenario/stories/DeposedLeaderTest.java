@@ -19,6 +19,7 @@ import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -135,5 +136,28 @@ class DeposedLeaderTest {
                     .anyMatch(other -> !cluster.ask(other, "EXISTS", key).isError()));
         }
         heal.run();
+    }
+
+    /** The node loads its checkpoint to take a write back. That state is older than what it has shown before. */
+    @Test
+    void aReplicaIsNotReadBeforeItHasReplayedItsLog() {
+        String key = cluster.keyOf("", leader);
+        String value = "x".repeat(1 << 20);
+        for (int i = 0; i < 4; i++) {
+            assertEquals(OK, cluster.ask(leader, "SET", "{" + key + "}" + i, value));
+        }
+        assertEquals(OK, cluster.ask(leader, "SET", key, "committed"));
+        Runnable heal = cluster.isolate(leader);
+        assertTrue(cluster.ask(leader, "SET", "{" + key + "}", "rolled back").isError());
+        cluster.sleep(Duration.ofSeconds(3));
+        RespConnection reader = cluster.connect(leader);
+        assertEquals(OK, reader.command("READONLY"));
+
+        heal.run();
+
+        Duration end = cluster.simulation().now().plusSeconds(3);
+        while (cluster.simulation().now().compareTo(end) < 0) {
+            assertFalse(reader.command("GET", key).isNil());
+        }
     }
 }

@@ -85,6 +85,10 @@ final class Coordinator {
     private final long reportTimeoutNs;
     private final long diskPatienceNs;
     private final int seeds;
+
+    /** The number of addresses in join. One may be a name of this node, so fewer members prove that one is absent. */
+    private final int namedNodes;
+
     private final RandomGenerator random;
     private final LongSupplier wallClockMs;
     private final Epochs epochs;
@@ -121,6 +125,7 @@ final class Coordinator {
         this.reportTimeoutNs = config.reportTimeoutMs() * NS_PER_MS;
         this.diskPatienceNs = config.diskPatienceMs() * NS_PER_MS;
         this.seeds = BusStack.others(config).size();
+        this.namedNodes = (int) config.seeds().stream().distinct().count();
         this.random = random;
         this.wallClockMs = wallClockMs;
         this.newest = known;
@@ -328,14 +333,14 @@ final class Coordinator {
         }
     }
 
-    /** Logs why this node waits alone, but not while others may just be starting. Returns the time until it does. */
+    /** Logs why this node waits, but not while others may just be starting. Returns the time until it does. */
     private long explainWait(long nowNs) {
         long dueInNs = viewNs + Math.min(BIRTH_PATIENCE_NS, diskPatienceNs / 2) - nowNs;
         mustExplainWait &= mayLackData();
         if (mustExplainWait && dueInNs <= 0) {
             mustExplainWait = false;
             LOG.warn(
-                    "No node named in join answers. These may have data on disk, so this node waits up to {} s"
+                    "Not all nodes named in join answer. They may have data on disk, so this node waits up to {} s"
                             + " (restart-timeout) before it begins a new cluster",
                     diskPatienceNs / NS_PER_S);
         }
@@ -469,9 +474,9 @@ final class Coordinator {
         return view.size() <= seeds ? BIRTH_QUIET_NS : 0;
     }
 
-    /** Whether this node has an empty folder and is alone, while the nodes that it knows of may have data on disk. */
+    /** Whether all members have empty folders, while absent nodes that this one knows of may have data on disk. */
     private boolean mayLackData() {
-        return diskPatienceNs > 0 && newest.epoch() == 0 && view.size() == 1 && seeds > 0;
+        return diskPatienceNs > 0 && newest.epoch() == 0 && (view.size() == 1 && seeds > 0 || view.size() < namedNodes);
     }
 
     /** The reports to plan with: one for each node, and none of members that must be refused. */

@@ -385,6 +385,19 @@ class CoordinatorTest extends CoordinatorFixture {
         assertNotEquals(0, published(coordinator.step(60_000 * MS)).clusterId());
     }
 
+    /** As in Kubernetes, where all nodes have the same list of host names. */
+    @Test
+    void emptyNodesDoNotWaitForTheirOwnNames() {
+        BusConfig config =
+                alone().withSeeds(List.of("rondo-0:17001", "rondo-1:17001")).withDiskPatience(60_000);
+        Coordinator coordinator = coordinator(config, SlotTable.NONE);
+        coordinator.lead(1, both, 0);
+        answer(coordinator, a, SlotTable.NONE, 0);
+        answer(coordinator, b, SlotTable.NONE, 0);
+
+        assertNotEquals(0, published(coordinator.step(1_000 * MS)).clusterId());
+    }
+
     @Test
     void ofTwoDisksOfDifferentClustersTheOneWithTheOlderTableIsRefused() {
         Coordinator coordinator = coordinator(alone(), SlotTable.NONE);

@@ -26,7 +26,7 @@ class FirstStartTest {
         assertEquals(
                 List.of(),
                 cluster.nodes().stream()
-                        .filter(node -> cluster.hasLogged(node, "No node named in join answers"))
+                        .filter(node -> cluster.hasLogged(node, "Not all nodes named in join answer"))
                         .toList());
     }
 

@@ -20,6 +20,7 @@ import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.SlotOwners;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -171,5 +172,25 @@ class RestartTest {
         restart(cluster, cluster.node(0));
 
         assertTrue(cluster.ask(cluster.node(0), "GET", "k").isNil());
+    }
+
+    /** Otherwise they would begin a cluster that refuses the third node. */
+    @Test
+    void twoEmptyNodesWaitForTheOneThatMayHaveData() {
+        cluster = scenario.sharded(
+                Mode.ASYNC, 3, "appendonly yes", "appendfsync always", "replicas 2", "restart-timeout 20");
+        assertEquals(OK, cluster.route("SET", "key", "on disk"));
+        cluster.sleep(Duration.ofSeconds(1));
+        cluster.nodes().forEach(Machine::kill);
+
+        for (Machine emptied : cluster.nodes().subList(1, 3)) {
+            emptied.disk().wipe();
+            emptied.start();
+        }
+        cluster.always(Duration.ofSeconds(10), () -> cluster.nodes().stream().noneMatch(Machine::hasStarted));
+        cluster.node(0).start();
+
+        cluster.awaitWhole();
+        assertEquals(bulk("on disk"), cluster.route("GET", "key"));
     }
 }

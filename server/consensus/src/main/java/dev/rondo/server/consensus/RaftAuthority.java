@@ -2,6 +2,7 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.DiskReport;
 import dev.rondo.server.cluster.routing.ReplicaSet;
@@ -9,6 +10,7 @@ import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.consensus.peer.PeerTable;
 import dev.rondo.server.consensus.placement.GroupStatus;
 import dev.rondo.server.keyspace.KeyCounts;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,6 +44,17 @@ final class RaftAuthority implements SlotAuthority {
     public void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing) {
         parts.members.agreedOn(next.members());
         beforeServing.run();
+    }
+
+    /** Of two clusters that meet, the one that serves slots goes on. */
+    @Override
+    public SlotInventory slotInventory() {
+        BitSet served = new BitSet();
+        for (int group = 0; group < peers.groupCount(); group++) {
+            served.set(
+                    group * peers.slotsPerGroup(), (group + 1) * peers.slotsPerGroup(), parts.served.of(group) != null);
+        }
+        return SlotInventory.of(served, new BitSet(), slot -> 0);
     }
 
     @Override

@@ -136,11 +136,8 @@ public final class RaftCluster implements Replicator {
      */
     @Override
     public void start() throws InterruptedException {
-        timer.scheduleWithFixedDelay(
-                () -> Guard.run(log, "A regular task of the Raft groups failed", this::tick),
-                0,
-                TICK_MS,
-                TimeUnit.MILLISECONDS);
+        repeat(this::tick);
+        repeat(form::tick);
         long remindAtNs = runtime.nanoTime() + REMINDER_NS;
         while (!isKnown && !timer.isShutdown()) {
             runtime.sleep(TimeUnit.MILLISECONDS.toNanos(10));
@@ -181,6 +178,15 @@ public final class RaftCluster implements Replicator {
 
     // ---- regular work, on the timer thread ----
 
+    /** A task that fails does not keep the others from running. */
+    private void repeat(Runnable task) {
+        timer.scheduleWithFixedDelay(
+                () -> Guard.run(log, "A regular task of the Raft groups failed", task),
+                0,
+                TICK_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
     private void tick() {
         ticks++;
         GroupHost running = startup.host();
@@ -199,7 +205,6 @@ public final class RaftCluster implements Replicator {
                     parts.service.self().id(), authority.disks(), () -> parts.peers.statuses(PeerTable.SILENT_NS)));
         }
         showLeaders();
-        form.tick();
     }
 
     private void showLeaders() {

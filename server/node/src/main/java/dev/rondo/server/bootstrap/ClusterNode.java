@@ -97,6 +97,11 @@ abstract class ClusterNode implements NodeForm {
     }
 
     @Override
+    public String commitModeName() {
+        return config.get(Config.COMMIT_MODE);
+    }
+
+    @Override
     public SharedState shared() {
         return state;
     }

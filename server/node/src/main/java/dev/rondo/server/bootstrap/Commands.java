@@ -2,11 +2,12 @@ package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.cluster.commands.ClusterCommands;
-import dev.rondo.server.cluster.commands.ReplicationCommands;
 import dev.rondo.server.cluster.commands.RondoCommands;
 import dev.rondo.server.cluster.commands.SafetyCommands;
 import dev.rondo.server.cluster.commands.ShardAdmin;
 import dev.rondo.server.cluster.commands.SlotAdmin;
+import dev.rondo.server.cluster.commands.WaitCommands;
+import dev.rondo.server.cluster.commands.WriteTracker;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.CommandFamily;
@@ -29,7 +30,6 @@ import dev.rondo.server.command.connection.TransactionCommands;
 import dev.rondo.server.command.migrate.MigrateCommand;
 import dev.rondo.server.command.script.FunctionCommands;
 import dev.rondo.server.command.script.ScriptCommands;
-import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.gateway.LinkCommands;
@@ -117,14 +117,12 @@ public final class Commands {
         return all;
     }
 
-    /** WAIT, WAITAOF and ROLE. They count the replicas of {@code shards}, or else those of {@code log}. */
-    static List<CommandSpec> ofReplicas(
-            CoreParts core, @Nullable ShardService shards, WriteProgress.@Nullable Source log) {
-        ReplicationCommands commands = new ReplicationCommands(shards, new AofSyncState(core.storage));
-        if (log != null) {
-            commands.waitFor(log);
-        }
-        return commands.commands(core.config.get(Config.COMMIT_MODE));
+    /** WAIT, WAITAOF and ROLE. */
+    static List<CommandSpec> ofReplicas(CoreParts core, WriteTracker tracker, CommandSpec role) {
+        List<CommandSpec> all =
+                new ArrayList<>(new WaitCommands(tracker).commands(core.config.get(Config.COMMIT_MODE)));
+        all.add(role);
+        return all;
     }
 
     /** Adds the subcommands of RONDO that other nodes use on their links to this one. */

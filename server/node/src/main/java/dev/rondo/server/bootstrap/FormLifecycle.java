@@ -78,6 +78,9 @@ interface FormLifecycle {
         return List.of();
     }
 
+    /** Called when a signal asks for a last snapshot. A node with peers has none. */
+    default void saveAtEnd() {}
+
     /** Runs when no client gets an answer any more. */
     default void stopSharing() {}
 

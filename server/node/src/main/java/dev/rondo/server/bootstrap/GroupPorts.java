@@ -1,6 +1,8 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.process.Housekeeping;
+import dev.rondo.server.cluster.commands.LogTracker;
+import dev.rondo.server.cluster.commands.RoleCommand;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitStats;
@@ -53,7 +55,7 @@ final class GroupPorts implements ClientPorts {
     @Override
     public void complete(List<CommandSpec> commands, List<CommandSpec> ofRondo, @Nullable SafetyCheck safety) {
         commands.addAll(Commands.ofCluster(node.core, node.cluster, null, safety, Commands.withLinks(parts, ofRondo)));
-        commands.addAll(Commands.ofReplicas(node.core, null, form.writes()));
+        commands.addAll(Commands.ofReplicas(node.core, new LogTracker(form.writes()), RoleCommand.plain()));
         commands.replaceAll(role::adapt);
     }
 

@@ -230,7 +230,7 @@ final class NodeAssembly {
             return null;
         }
         List<Consumer<Metrics>> sources = new ArrayList<>();
-        sources.add(new NodeMetrics(core.node(), core.storage, config, core.watchdog)::addTo);
+        sources.add(new NodeMetrics(core.node(), core.storage, config, form::commitModeName, core.watchdog)::addTo);
         sources.add(backups::addTo);
         sources.add(form::addTo);
         sources.add(metrics -> clientPorts.addTo(metrics, listener));

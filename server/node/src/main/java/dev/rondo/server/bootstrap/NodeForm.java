@@ -35,6 +35,10 @@ interface NodeForm extends FormLifecycle {
     /** Decides when a write is acknowledged. Called once. */
     CommitMode newCommitMode();
 
+    default String commitModeName() {
+        return "none";
+    }
+
     default Ownership ownership() {
         return Ownership.ALL_SLOTS;
     }

@@ -3,6 +3,8 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.cluster.Replicator;
+import dev.rondo.server.cluster.commands.AofTracker;
+import dev.rondo.server.cluster.commands.WriteTracker;
 import dev.rondo.server.cluster.safety.Surveyor;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.StartException;
@@ -43,6 +45,12 @@ final class RaftShardedNode extends ShardedNode {
     @Override
     public BackupCluster backupCluster() {
         return new ShardBackups(cluster, raft::clusterMark, form.commonCut());
+    }
+
+    /** A quorum has each write before its client gets the reply. */
+    @Override
+    WriteTracker newWriteTracker() {
+        return new AofTracker(core.storage.aof(), () -> cluster.authority().replicaCount());
     }
 
     @Override

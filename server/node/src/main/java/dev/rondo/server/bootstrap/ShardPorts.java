@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.client.Clients;
+import dev.rondo.server.cluster.commands.RoleCommand;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.config.Config;
@@ -29,7 +30,7 @@ final class ShardPorts implements ClientPorts {
     public void complete(List<CommandSpec> commands, List<CommandSpec> ofRondo, @Nullable SafetyCheck safety) {
         commands.addAll(
                 Commands.ofCluster(core, node.cluster, node.shards, safety, Commands.withLinks(parts, ofRondo)));
-        commands.addAll(Commands.ofReplicas(core, node.shards, null));
+        commands.addAll(Commands.ofReplicas(core, node.newWriteTracker(), RoleCommand.of(node.shards)));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.rondo.server.bootstrap;
 
+import dev.rondo.server.cluster.commands.WriteTracker;
 import dev.rondo.server.cluster.shard.GracefulLeave;
 import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.cluster.status.ClusterInfo;
@@ -50,6 +51,8 @@ abstract class ShardedNode extends ClusterNode {
         core.publishThrough(shards);
         this.leave = new GracefulLeave(shards);
     }
+
+    abstract WriteTracker newWriteTracker();
 
     /** Applies the effects of other nodes. */
     final EffectApplier applier() {

@@ -1,6 +1,8 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
+import dev.rondo.server.cluster.commands.AofTracker;
+import dev.rondo.server.cluster.commands.RoleCommand;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.commit.CommitMode;
@@ -49,7 +51,8 @@ final class SingleNode implements NodeForm {
             @Override
             public void complete(List<CommandSpec> commands, List<CommandSpec> ofRondo, @Nullable SafetyCheck safety) {
                 commands.addAll(Commands.ofCluster(core, null, null, null, ofRondo));
-                commands.addAll(Commands.ofReplicas(core, null, null));
+                commands.addAll(
+                        Commands.ofReplicas(core, new AofTracker(core.storage.aof(), () -> 0), RoleCommand.plain()));
                 commands.replaceAll(primaryRole::adapt);
             }
 
@@ -85,5 +88,10 @@ final class SingleNode implements NodeForm {
     @Override
     public String startingSentence() {
         return "The node is starting: it loads its data.";
+    }
+
+    @Override
+    public void saveAtEnd() {
+        core.storage.endWithSnapshot();
     }
 }

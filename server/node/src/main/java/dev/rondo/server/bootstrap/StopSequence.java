@@ -11,7 +11,6 @@ import dev.rondo.server.bootstrap.process.HeapWatch;
 import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Scripts;
@@ -239,8 +238,8 @@ final class StopSequence {
         }
         if (options.skipsSaving()) {
             storage.endWithoutSaving();
-        } else if (options.saves() && config.form() == Form.SINGLE) {
-            storage.endWithSnapshot();
+        } else if (options.saves()) {
+            form.saveAtEnd();
         }
         close();
     }

@@ -4,6 +4,8 @@ import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.cluster.Replicator;
+import dev.rondo.server.cluster.commands.StreamTracker;
+import dev.rondo.server.cluster.commands.WriteTracker;
 import dev.rondo.server.cluster.safety.Surveyor;
 import dev.rondo.server.cluster.stream.StreamCluster;
 import dev.rondo.server.commit.CommitMode;
@@ -38,6 +40,11 @@ final class StreamShardedNode extends ShardedNode {
     @Override
     public BackupCluster backupCluster() {
         return new ShardBackups(cluster, () -> cluster.table().clusterId(), null);
+    }
+
+    @Override
+    WriteTracker newWriteTracker() {
+        return new StreamTracker(core.storage.aof(), shards);
     }
 
     @Override

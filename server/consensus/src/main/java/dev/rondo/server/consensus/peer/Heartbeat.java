@@ -134,7 +134,7 @@ public record Heartbeat(
     }
 
     public static Heartbeat of(NodeStatus message) throws IOException {
-        if (!message.hasClock() || message.getDeparturesCount() != SlotGroups.GROUPS) {
+        if (!message.hasClock() || !message.hasDetails() || message.getDeparturesCount() != SlotGroups.GROUPS) {
             throw new IOException("the status of a node is incomplete");
         }
         List<Led> led = new ArrayList<>();

@@ -21,6 +21,7 @@ import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.snapshot.Snapshots;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.function.ToLongBiFunction;
 import java.util.function.ToLongFunction;
 
@@ -33,13 +34,15 @@ public final class NodeMetrics {
     private final Node node;
     private final Storage storage;
     private final Config config;
+    private final Supplier<String> commitMode;
     private final Watchdog watchdog;
 
-    public NodeMetrics(Node node, Storage storage, Config config, Watchdog watchdog) {
+    public NodeMetrics(Node node, Storage storage, Config config, Supplier<String> commitMode, Watchdog watchdog) {
         this.runtime = node.runtime();
         this.node = node;
         this.storage = storage;
         this.config = config;
+        this.commitMode = commitMode;
         this.watchdog = watchdog;
     }
 
@@ -53,7 +56,7 @@ public final class NodeMetrics {
                 "redis_version",
                 Version.REDIS,
                 "commit_mode",
-                config.form().hasPeers() ? config.get(Config.COMMIT_MODE) : "none");
+                commitMode.get());
         commands(metrics);
         clients(metrics);
         memory(metrics);

@@ -23,10 +23,8 @@ public interface SlotAuthority {
      */
     void tableChanged(SlotTable previous, SlotTable next, Runnable beforeServing);
 
-    /** See {@link ClusterListener#slotInventory}. Raft groups place themselves, and report nothing. */
-    default SlotInventory slotInventory() {
-        return SlotInventory.NONE;
-    }
+    /** See {@link ClusterListener#slotInventory}. */
+    SlotInventory slotInventory();
 
     /** See {@link ClusterListener#memory}. */
     default MemoryReport memory() {

@@ -1,0 +1,193 @@
+package dev.rondo.server.cluster.commands;
+
+import static dev.rondo.server.command.CommandSpec.command;
+
+import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.Blocked;
+import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.Call;
+import dev.rondo.server.command.Category;
+import dev.rondo.server.command.CommandException;
+import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.DeferredCommand;
+import dev.rondo.server.command.Flag;
+import dev.rondo.server.command.Routing;
+import dev.rondo.server.resp.ReplyWriter;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** WAIT blocks a client until enough replicas have its writes, and WAITAOF until enough disks have them. */
+public final class WaitCommands {
+
+    /** What a client waits for. */
+    private record Goal(WriteTracker.Writes writes, BooleanSupplier isReached) {}
+
+    /** A client that waits. */
+    private final class Waiter implements Blocked {
+        private final Client client;
+        private final DeferredCommand late;
+        private final Goal goal;
+        private final Consumer<ReplyWriter> answer;
+        private volatile @Nullable Future<?> alarm;
+
+        Waiter(Client client, DeferredCommand late, Goal goal, Consumer<ReplyWriter> answer) {
+            this.client = client;
+            this.late = late;
+            this.goal = goal;
+            this.answer = answer;
+        }
+
+        void finishIfSatisfied() {
+            if (goal.isReached.getAsBoolean()) {
+                end(answer);
+            }
+        }
+
+        void lookAnew() {
+            goal.writes.lookAnew();
+            finishIfSatisfied();
+        }
+
+        /** Ends the wait with a reply. Only the first caller succeeds: it removes the waiter from {@link #waiters}. */
+        private boolean end(Consumer<ReplyWriter> reply) {
+            if (!leave()) {
+                return false;
+            }
+            client.blocking().end();
+            client.connection().resume(writer -> late.answer(writer, reply));
+            return true;
+        }
+
+        private boolean leave() {
+            Future<?> set = alarm;
+            if (set != null) {
+                set.cancel(false);
+            }
+            return waiters.remove(client, this);
+        }
+
+        @Override
+        public boolean isOver() {
+            return waiters.get(client) != this;
+        }
+
+        @Override
+        public boolean hasTimeout() {
+            return alarm != null;
+        }
+
+        @Override
+        public boolean unblock(boolean withError) {
+            return end(withError ? reply -> reply.error(Blocked.UNBLOCKED) : answer);
+        }
+    }
+
+    private final WriteTracker tracker;
+    private final Map<Client, Waiter> waiters = new ConcurrentHashMap<>();
+
+    /** Begins to listen to the tracker. */
+    public WaitCommands(WriteTracker tracker) {
+        this.tracker = tracker;
+        tracker.whenProgressed(() -> waiters.values().forEach(Waiter::finishIfSatisfied));
+    }
+
+    public List<CommandSpec> commands(String commitMode) {
+        String insteadOfWait = commitMode.equals("async")
+                ? "commit-mode replica makes every write wait"
+                : "in this commit mode, every write already waits";
+        return List.of(
+                command("wait", 3)
+                        .flags(Flag.BLOCKING)
+                        .acl(Category.CONNECTION)
+                        .tips("request_policy:all_shards", "response_policy:agg_min")
+                        .routing(Routing.unsupported("ERR WAIT does not work through the gateway; " + insteadOfWait))
+                        .runs(this::await),
+                command("waitaof", 4)
+                        .flags(Flag.BLOCKING)
+                        .acl(Category.CONNECTION)
+                        .tips("request_policy:all_shards", "response_policy:agg_min")
+                        .routing(Routing.unsupported("ERR WAITAOF does not work through the gateway"))
+                        .runs(this::awaitFiles));
+    }
+
+    /** Refuses the command at a replica. */
+    private WriteTracker.Writes beginWait(Call call, String command) {
+        WriteTracker.Writes writes = Client.of(call).isAtReplicaPort() ? null : tracker.writesOf(Client.of(call));
+        if (writes == null) {
+            throw new CommandException("ERR " + command + " cannot be used with replica instances.");
+        }
+        return writes;
+    }
+
+    private void await(Call call) {
+        WriteTracker.Writes writes = beginWait(call, "WAIT");
+        long replicas = call.longArgument(1);
+        long timeoutMs = timeoutMs(call.argument(2));
+        Goal goal = new Goal(writes, () -> writes.replicasThatReceived() >= replicas);
+        await(call, goal, timeoutMs, reply -> reply.integer(writes.replicasThatReceived()));
+    }
+
+    private void awaitFiles(Call call) {
+        WriteTracker.Writes writes = beginWait(call, "WAITAOF");
+        long local = call.longArgument(1);
+        if (local < 0 || local > 1) {
+            throw new CommandException("ERR value is out of range, value must between 0 and 1");
+        }
+        long replicas =
+                Arguments.toLong(call.argument(2), 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
+        long timeoutMs = timeoutMs(call.argument(3));
+        if (local > 0 && !tracker.hasLog()) {
+            throw new CommandException("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
+        }
+        Goal goal = new Goal(
+                writes,
+                () -> writes.replicasThatSynced() >= replicas
+                        && (local == 0 || writes.isSyncedLocally() || !tracker.hasLog()));
+        await(call, goal, timeoutMs, reply -> {
+            reply.array(2);
+            reply.integer(writes.isSyncedLocally() ? 1 : 0);
+            reply.integer(writes.replicasThatSynced());
+        });
+    }
+
+    private static long timeoutMs(byte[] text) {
+        long timeoutMs =
+                Arguments.toLong(text, Long.MIN_VALUE, Long.MAX_VALUE, "ERR timeout is not an integer or out of range");
+        if (timeoutMs < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        return timeoutMs;
+    }
+
+    private void await(Call call, Goal goal, long timeoutMs, Consumer<ReplyWriter> answer) {
+        Client client = Client.of(call);
+        if (goal.isReached.getAsBoolean() || !call.mayWait()) {
+            answer.accept(call.reply());
+            return;
+        }
+        Waiter waiter = new Waiter(client, call.deferReply(), goal, answer);
+        client.connection().block(waiter::leave);
+        client.blocking().begin(waiter);
+        if (timeoutMs > 0) {
+            waiter.alarm =
+                    client.connection().loop().schedule(() -> waiter.end(answer), timeoutMs, TimeUnit.MILLISECONDS);
+        }
+        waiters.put(client, waiter);
+        waiter.finishIfSatisfied(); // an acknowledgement may have come before the waiter was added
+        tracker.lookAgainSoon(this::look);
+    }
+
+    /** Makes the waiters check which replicas follow their slots, for as long as there are waiters. */
+    private void look() {
+        if (!waiters.isEmpty()) {
+            tracker.lookAgainSoon(this::look);
+            waiters.values().forEach(Waiter::lookAnew);
+        }
+    }
+}

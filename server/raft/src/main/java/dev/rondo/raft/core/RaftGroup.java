@@ -567,6 +567,12 @@ public final class RaftGroup {
             hardState = new HardState(term(), request.from());
             quietTicks = 0;
         }
+        if (isGranted
+                && isPreVote
+                && role == Role.PRE_CANDIDATE
+                && request.from().node() > self.node()) {
+            role = Role.FOLLOWER; // two members that ask at the same moment would split the real vote
+        }
         if (isPreVote && !isUpToDate && rules.contains(Rule.HELP_CANDIDATES_THAT_ARE_BEHIND)) {
             help(request);
         } else if (isGranted && isRecovering()) {

@@ -35,6 +35,15 @@ class RaftGroupTest {
     }
 
     @Test
+    void twoMembersThatTimeOutTogetherDoNotSplitTheVote() {
+        group.voters(1, 2, 3);
+        group.tick(1, 2 * ELECTION);
+        group.tick(2, 2 * ELECTION);
+        group.run(1, 2);
+        group.assertLeads(2, 1);
+    }
+
+    @Test
     void aSingleVoterLeadsAndCommitsAlone() {
         group.voters(1);
         group.live(2 * ELECTION);

@@ -4,6 +4,7 @@ import static dev.rondo.compat.simulation.scenario.Cluster.OK;
 import static dev.rondo.compat.simulation.scenario.Cluster.folderOf;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.simulation.cluster.Machine;
@@ -16,6 +17,7 @@ import dev.rondo.server.consensus.placement.SlotGroups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -90,10 +92,12 @@ class RaftMembersTest {
         assertEquals(OK, cluster.route("SET", key, "x".repeat(100_000)));
         emptied.kill();
         emptied.disk().wipe();
-        // The group of that key can't reach the new node. All others can.
+        // The leader of that key can't bring its groups to the new node. The other leaders can.
         Runnable heal = cluster.simulation().impair(cluster.nodes(), List.of(emptied), new Impairment(50_000, 0));
         emptied.start();
-        cluster.eventually(() -> cluster.figure(cluster.node(0), "cluster_slots_moving") == SlotGroups.SLOTS_PER_GROUP);
+        cluster.sleep(Duration.ofSeconds(20));
+        long stuck = cluster.figure(cluster.node(0), "cluster_slots_moving") / SlotGroups.SLOTS_PER_GROUP;
+        assertTrue(stuck > 0 && stuck <= SlotGroups.GROUPS / 3, stuck + " groups");
 
         cluster.nodes().forEach(Machine::kill);
         heal.run();

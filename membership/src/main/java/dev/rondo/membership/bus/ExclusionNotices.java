@@ -65,7 +65,7 @@ final class ExclusionNotices {
     /**
      * Repeats the messages if it is time.
      *
-     * @param leads whether this node leads the view and has no reason to doubt that
+     * @param leads whether this node leads the view and need not check that
      * @param newest the newest table that this node knows
      * @return maximum time until the next call
      */

@@ -294,7 +294,7 @@ final class TargetWriter implements AutoCloseable {
             replies = sizes.stream().map(connection::getMany).toList();
         } catch (JedisException e) {
             disconnect(node, e);
-            slots.forEach(slot -> doubt(transactionOf(slot), runId));
+            slots.forEach(slot -> markInDoubt(transactionOf(slot), runId));
             return;
         }
         for (int i = 0; i < slots.size(); i++) {
@@ -302,7 +302,7 @@ final class TargetWriter implements AutoCloseable {
         }
     }
 
-    private static void doubt(Transaction transaction, @Nullable String unansweredBy) {
+    private static void markInDoubt(Transaction transaction, @Nullable String unansweredBy) {
         if (transaction.isCounted && !transaction.isInDoubt) {
             transaction.isInDoubt = true;
             transaction.unansweredBy = unansweredBy;
@@ -395,7 +395,7 @@ final class TargetWriter implements AutoCloseable {
             owners.put(slot, moved.getTargetNode());
             noteNode(moved.getTargetNode());
         } else if (hasBegun && lastRefusal.contains(CommitMode.MAY_OR_MAY_NOT)) {
-            doubt(transactionOf(slot), null);
+            markInDoubt(transactionOf(slot), null);
         } else if (!hasBegun || !REFUSAL.matcher(lastRefusal).matches()) {
             throw new UnfollowableException("the target answers: " + lastRefusal);
         }

@@ -118,6 +118,7 @@ class SlotStateMachineTest {
     private void beginEmpty() {
         replicated.restore(GROUP, EMPTY);
         work();
+        replicated.replayed(GROUP);
     }
 
     private void apply(byte[]... changes) {
@@ -185,6 +186,8 @@ class SlotStateMachineTest {
         CompletableFuture<?> loaded = replicated.restore(GROUP, EMPTY);
         background.remove().run();
         assertTrue(loaded.isDone());
+        assertEquals(Phase.MISSING, phase(), "a checkpoint can be of any age");
+        replicated.replayed(GROUP);
         assertEquals(Phase.ORPHANED, phase());
         replicated.follows(GROUP, 1, LEADER);
         assertEquals(Phase.IN_SYNC, phase());
@@ -324,6 +327,7 @@ class SlotStateMachineTest {
         assertTrue(loaded.isDone());
         assertEquals(30L, value());
         assertEquals(3, slot.position().sequence());
+        replicated.replayed(GROUP);
         assertEquals(Phase.ORPHANED, phase());
         replicated.restore(GROUP, EMPTY);
         work();
@@ -375,6 +379,7 @@ class SlotStateMachineTest {
         work();
         assertTrue(second.isDone());
         assertEquals(50L, value());
+        replicated.replayed(GROUP);
         assertEquals(Phase.ORPHANED, phase());
     }
 

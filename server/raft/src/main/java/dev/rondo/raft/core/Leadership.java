@@ -303,6 +303,9 @@ final class Leadership {
             }
             Message request =
                     new Message.AppendRequest(self, to, term, log.positionAt(previous), entries, log.commitIndex());
+            if (progress.mayOvertake(request.sizeBytes())) {
+                return;
+            }
             outbox.sendNow(request);
             progress.sent(previous + entries.size(), request.sizeBytes());
         }

@@ -6,6 +6,9 @@ import java.util.List;
  * A message between two members. Each carries its sender's term. Messages may be lost, doubled, delayed and reordered.
  */
 public sealed interface Message {
+
+    /** The network may carry messages above this size on a path of their own, where smaller ones overtake them. */
+    int LARGE_BYTES = 56 * 1024;
     /** Counted for a message besides its entries. */
     long OVERHEAD_BYTES = 64;
 

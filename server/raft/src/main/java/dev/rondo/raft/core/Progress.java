@@ -24,6 +24,9 @@ final class Progress {
     private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
     private long inFlightBytes;
 
+    /** The last index of the newest large message on the way; -1 if there is none. */
+    private long largeEndIndex = -1;
+
     private int unacknowledgedTicks;
     private int silentTicks;
     private long round;
@@ -115,9 +118,18 @@ final class Progress {
                 || options.acknowledgement().isBeforeSync() && inFlightBytes < options.windowBytes();
     }
 
+    /**
+     * Whether a message of this size could arrive before an earlier one. The follower would reject it, and get all
+     * messages again. With steady small writes, it would never catch up.
+     */
+    boolean mayOvertake(long sizeBytes) {
+        return sizeBytes <= Message.LARGE_BYTES && largeEndIndex > receivedIndex();
+    }
+
     void sent(long lastIndex, long sizeBytes) {
         inFlight.add(new Sent(lastIndex, sizeBytes));
         inFlightBytes += sizeBytes;
+        largeEndIndex = sizeBytes > Message.LARGE_BYTES ? lastIndex : largeEndIndex;
         if (!isProbing) {
             nextIndex = lastIndex + 1;
         }
@@ -234,6 +246,7 @@ final class Progress {
 
     private void forgetInFlight() {
         inFlight.clear();
+        largeEndIndex = -1;
         inFlightBytes = 0;
     }
 }

@@ -191,6 +191,34 @@ class StalledLinksTest {
         assertEquals(0, cluster.figure(primary, "raft_leaderships_blocked"));
     }
 
+    /** Small entries take another connection. If they overtook the large ones, all of those would be sent again. */
+    @Test
+    void aReplicaCatchesUpOverASlowLinkWhileSmallWritesGoOn() {
+        cluster = smallBuffers.start(Form.REPLICATED, Mode.ASYNC, 3);
+        Machine primary = cluster.primary();
+        Machine behind = cluster.others(primary).get(0);
+        RespConnection client = cluster.connect(primary);
+        cluster.simulation()
+                .impair(
+                        List.of(primary),
+                        List.of(behind),
+                        Impairment.slow(ofMillis(20).toNanos()));
+
+        for (int i = 0; i < 30; i++) {
+            assertEquals(OK, client.command("SET", "key" + i, LARGE));
+        }
+        for (int i = 0; i < 1000; i++) {
+            assertEquals(OK, client.command("SET", "small", "" + i));
+            if (i % 50 == 0) { // a fraction of what the link can carry
+                assertEquals(OK, client.command("SET", "key", LARGE));
+            }
+            cluster.sleep(ofMillis(5));
+        }
+
+        cluster.eventually(ofSeconds(1), () -> run(cluster.connect(behind, Port.REPLICA), "GET small")
+                .equals("999"));
+    }
+
     @Test
     void withStreamsThePrimaryGoesOnServingButIsNotSafe() {
         Machine primary = start(Form.SHARDED, Mode.ASYNC, "rebalance-slots 16384");

@@ -13,7 +13,7 @@ import java.util.List;
  */
 public record Packet(List<GroupMessage> messages, long sizeBytes, boolean isBulk) {
     /** A larger message is bulk. */
-    public static final int LARGE_BYTES = 56 * 1024;
+    public static final int LARGE_BYTES = Message.LARGE_BYTES;
 
     /** Several messages share a packet up to this size. */
     private static final long MAX_BYTES = 256 * 1024;
@@ -23,7 +23,7 @@ public record Packet(List<GroupMessage> messages, long sizeBytes, boolean isBulk
      *
      * <ul>
      *   <li>Entries and probes are bulk. If a small one overtook a large one, the follower would reject it, and
-     *       the leader would send both again. A small entry of a later call can still cause this.
+     *       the leader would send both again. The leader itself holds back small entries of later calls.
      *   <li>Heartbeats, votes and answers are not. Waiting behind entries, they could cause elections.
      * </ul>
      */

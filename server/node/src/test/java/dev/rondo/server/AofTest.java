@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,6 +104,27 @@ class AofTest {
             assertEquals(0L, client.call("DBSIZE"));
             client.call("SELECT", "1");
             assertEquals("1", client.call("GET", "a"));
+        }
+    }
+
+    @Test
+    void replayedFlushSparesADatabaseThatWasFirstUsedMeanwhile() throws Exception {
+        String untilSubscribed = "redis.call('FLUSHALL') while redis.call('PUBSUB', 'NUMSUB', 'end')[2] == 0 do end";
+        try (RondoServer server = start();
+                WireClient flushing = WireClient.to(server.port());
+                WireClient writing = WireClient.to(server.port())) {
+            writing.call("CONFIG", "SET", "busy-reply-threshold", "1");
+            flushing.send("EVAL", untilSubscribed, "0");
+            await().until(() -> String.valueOf(writing.call("GET", "a")).contains("BUSY"));
+            writing.call("SELECT", "5");
+            assertEquals("OK", writing.call("SET", "a", "kept"));
+            writing.call("SUBSCRIBE", "end");
+            assertNull(flushing.read());
+        }
+        try (RondoServer server = start();
+                WireClient client = WireClient.to(server.port())) {
+            client.call("SELECT", "5");
+            assertEquals("kept", client.call("GET", "a"));
         }
     }
 

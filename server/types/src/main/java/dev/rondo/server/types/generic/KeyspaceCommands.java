@@ -11,12 +11,12 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.SlotScope;
 import dev.rondo.server.keyspace.Database;
-import dev.rondo.server.keyspace.GroupRole;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.resp.Ascii;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -130,9 +130,15 @@ final class KeyspaceCommands {
         }
     }
 
-    /** Flushes all slots of a server without a cluster at the same moment, as one effect. */
+    /**
+     * Flushes all slots of a server without a cluster at the same moment. Each database gets an effect of its own,
+     * because a replay of FLUSHALL would also empty a database that another client has created meanwhile.
+     */
     private static void flushTogether(Call call, List<Keyspace> keyspaces) {
-        call.effects().requireRoom(keyspaces.size(), (long) keyspaces.size() * FLUSHDB.length);
+        byte[][] effect = call.arguments().clone();
+        effect[0] = FLUSHDB;
+        long effectBytes = Arrays.stream(effect).mapToLong(word -> word.length).sum();
+        call.effects().requireRoom(keyspaces.size(), keyspaces.size() * effectBytes);
         changeTogether(call, keyspaces, locks -> {
             for (Slot slot : locks.all()) {
                 call.servedSlots().keep(slot); // also an empty one, or a later write could precede this effect
@@ -141,11 +147,7 @@ final class KeyspaceCommands {
                 }
             }
             call.servedSlots().flushed();
-            if (call.databases().groupRole() == GroupRole.NONE) {
-                call.effects().propagate(locks.first(), call.arguments());
-            } else { // a replica must not flush a database that another client has created meanwhile
-                keyspaces.forEach(each -> call.effects().propagate(each.slot(0), FLUSHDB));
-            }
+            keyspaces.forEach(each -> call.effects().propagate(each.slot(0), effect));
         });
     }
 

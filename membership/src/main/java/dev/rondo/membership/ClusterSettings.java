@@ -111,13 +111,16 @@ public record ClusterSettings(SortedMap<String, Value> values) {
         return number(AWAY_TIMEOUT, 0) * 1000L;
     }
 
-    /** Whether Raft groups decide who serves the slots. Then the tables of the coordinator only name the members. */
-    public boolean isRaft() {
-        return isUnsharded() || text(COMMIT_MODE, "").equals(RAFT);
+    /**
+     * Whether the coordinator gives the slots their owners. Otherwise Raft groups do, and its tables only name the
+     * members. The cluster's settings decide this, because a node with a wrong configuration can be the coordinator.
+     */
+    public boolean placesSlots() {
+        return !isUnsharded() && !text(COMMIT_MODE, "").equals(RAFT);
     }
 
     /** Whether the nodes are a replicated server. */
-    public boolean isUnsharded() {
+    private boolean isUnsharded() {
         return text(SHARDED, "").equals("no");
     }
 

@@ -302,7 +302,7 @@ final class Coordinator {
     private SlotTable plan(List<SlotReport> admitted, ClusterSettings settings, boolean waitsForDisks, long nowNs) {
         SlotTable base = FailoverPolicy.base(newest, shared, admitted);
         MemberStates states = AwayPolicy.next(base, admitted, settings.awayTimeoutMs(), wallClockMs.getAsLong());
-        if (settings.isRaft()) {
+        if (!settings.placesSlots()) {
             List<Member> members = admitted.stream().map(SlotReport::member).toList();
             return SlotTable.builder(0, members).states(states).build();
         }

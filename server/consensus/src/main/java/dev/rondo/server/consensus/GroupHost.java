@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,10 @@ final class GroupHost implements AutoCloseable {
     private final int groupCount;
     private final ServedGroups served;
     private final GroupData data;
-    private volatile @Nullable Runnable orderlySwitch; // null if leaderships move without a drain
+
+    /** Moves the leadership of a group that this node serves to a successor. */
+    private volatile BiConsumer<Integer, MemberId> servedTransfer;
+
     /** By group; changed by the raft thread. */
     private final AtomicReferenceArray<@Nullable LastMembers> lastMembers =
             new AtomicReferenceArray<>(SlotGroups.GROUPS);
@@ -128,6 +132,7 @@ final class GroupHost implements AutoCloseable {
                 new Environment(store, writer, network, runtime::nanoTime, runtime.newRandom()),
                 data.stateMachine());
         this.thread = new RaftThread(runtime, node);
+        this.servedTransfer = node::transfer;
     }
 
     /** Opens the log below a folder. The groups in it wait for {@link #start}. */
@@ -419,13 +424,12 @@ final class GroupHost implements AutoCloseable {
 
     /** Leaves the transfers of a served group to an action, which must not block. It ends in {@link #passOnAll}. */
     void switchBy(Runnable action) {
-        orderlySwitch = action;
+        servedTransfer = (group, successor) -> action.run();
     }
 
     private void transfer(int group, MemberId successor) {
-        Runnable inOrder = orderlySwitch;
-        if (inOrder != null && served.of(group) != null) {
-            inOrder.run();
+        if (served.of(group) != null) {
+            servedTransfer.accept(group, successor);
         } else {
             node.transfer(group, successor);
         }

@@ -14,6 +14,7 @@ import dev.rondo.server.consensus.data.GroupParts;
 import dev.rondo.server.consensus.data.GroupReplica;
 import dev.rondo.server.consensus.data.LogProgress;
 import dev.rondo.server.consensus.data.NodeAccess;
+import dev.rondo.server.consensus.data.Redirections;
 import dev.rondo.server.consensus.data.ScriptRecorder;
 import dev.rondo.server.consensus.data.WholeKeyspace;
 import dev.rondo.server.consensus.proto.RaftProtos.NodeDetails;
@@ -55,7 +56,7 @@ public final class ReplicatedForm extends RaftForm {
 
         scripts.cache()
                 .listener(new ScriptRecorder(state.log(), () -> parts.served().refuses(GROUP)));
-        return new GroupData(parts, List.of(state), options, rules, null);
+        return new GroupData(parts, List.of(state), options, rules, Redirections.NONE);
     }
 
     /** The options of Raft for a value of the directive {@code commit-mode}. */

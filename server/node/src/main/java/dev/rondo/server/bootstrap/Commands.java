@@ -10,8 +10,10 @@ import dev.rondo.server.cluster.commands.WaitCommands;
 import dev.rondo.server.cluster.commands.WriteTracker;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.shard.ShardService;
+import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
@@ -38,7 +40,9 @@ import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.generic.PieceCommands;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** All commands of a node, by family. */
@@ -113,7 +117,9 @@ public final class Commands {
         List<CommandSpec> all = new ArrayList<>(new ClusterCommands(
                         shards, safety, () -> core.node().observers().load().slots())
                 .commands());
-        all.addAll(new RondoCommands(cluster, safety, slots, core.config, ofRondo).commands());
+        Supplier<ClusterService> required =
+                () -> Optional.ofNullable(cluster).orElseThrow(() -> new CommandException(Errors.CLUSTER_DISABLED));
+        all.addAll(new RondoCommands(required, safety, slots, core.config, ofRondo).commands());
         return all;
     }
 

@@ -57,8 +57,8 @@ interface NodeForm extends FormLifecycle {
         return null;
     }
 
-    default @Nullable BackupCluster backupCluster() {
-        return null;
+    default BackupCluster backupCluster() {
+        return BackupCluster.ALONE;
     }
 
     /** Begins to answer the checks of other nodes. Called once. */

@@ -7,7 +7,6 @@ import dev.rondo.server.backup.UnavailableException;
 import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.backup.node.CommonCut;
 import dev.rondo.server.cluster.ClusterService;
-import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.net.ChannelOpener;
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
@@ -53,15 +52,5 @@ record ShardBackups(ClusterService cluster, LongSupplier clusterId, @Nullable Co
     @Override
     public boolean isCoordinator() {
         return cluster.self().id().equals(cluster.bus().coordinator());
-    }
-
-    @Override
-    public boolean isReplica() {
-        return false;
-    }
-
-    @Override
-    public WriteProgress.@Nullable Source writes() {
-        return null;
     }
 }

@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that a node's Raft groups replicate: how changes reach the logs, and how logs become keys. A replicated
@@ -36,16 +35,13 @@ public final class GroupData {
     private int ticks;
     private int lastScrubbed;
 
-    /**
-     * @param states of all groups, whose ranges of slots have the same size
-     * @param redirections null if the clients leave with the leadership
-     */
+    /** @param states of all groups, whose ranges of slots have the same size */
     public GroupData(
             GroupParts parts,
             List<GroupReplica> states,
             NodeOptions options,
             CommitRules rules,
-            @Nullable Redirections redirections) {
+            Redirections redirections) {
         this.parts = parts;
         this.options = options;
         List<GroupLog> logs = states.stream().map(GroupReplica::log).toList();

@@ -52,18 +52,17 @@ public final class RaftCommits implements CommitMode {
     private final CommitRules rules;
     private final boolean confirmsReads;
     private final boolean confirmsWrites;
-    private final @Nullable Redirections redirections;
+    private final Redirections redirections;
     private final CommitStats stats = new CommitStats();
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable SlotTransactions transactions; // null unless a request can span groups
 
-    /** @param redirections null if the clients leave with the leadership, as those of a replicated server do */
     RaftCommits(
             List<GroupLog> logs,
             GroupParts parts,
             CommitRules rules,
             Acknowledgement acknowledgement,
-            @Nullable Redirections redirections) {
+            Redirections redirections) {
         this.logs = logs;
         this.slotsPerGroup = KeySlot.SLOTS / logs.size();
         this.runtime = parts.runtime();
@@ -142,7 +141,7 @@ public final class RaftCommits implements CommitMode {
 
     @Override
     public boolean redirectsLate() {
-        return redirections != null;
+        return redirections.keepsClients();
     }
 
     /** Each group commits by itself. */
@@ -240,7 +239,7 @@ public final class RaftCommits implements CommitMode {
     }
 
     private boolean isElsewhere(int slot) {
-        return redirections != null && slot != PendingCommit.ALL_SLOTS && redirections.isElsewhere(slot);
+        return slot != PendingCommit.ALL_SLOTS && redirections.isElsewhere(slot);
     }
 
     /** What a request has made or seen of a group's log. Immutable, so several threads can wait for it. */
@@ -275,14 +274,14 @@ public final class RaftCommits implements CommitMode {
         /** Also true while it is not known where the client should go. */
         boolean mayBeConfirmed(LeaderTerm of) {
             return !of.isOver()
-                    || redirections != null
+                    || redirections.keepsClients()
                             && runtime.nanoTime() - log.endedAtNs() < GRACE_NS
                             && !(mayRedirect() && isElsewhere(slot));
         }
 
         @Override
         public boolean mayRedirect() {
-            return redirections != null && !(this instanceof Write);
+            return redirections.keepsClients() && !(this instanceof Write);
         }
 
         @Override
@@ -294,11 +293,9 @@ public final class RaftCommits implements CommitMode {
             if (!writes.isEmpty()) {
                 return writes.stream().allMatch(each -> each.term == null) ? ROLLED_BACK : UNKNOWN_OUTCOME;
             }
-            if (redirections == null) {
-                return UNCONFIRMED_READ;
-            }
+
             int only = Condition.slotOf(request);
-            return only == ALL_SLOTS ? UNCONFIRMED_KEYSPACE : redirections.error(only, withTls);
+            return only == ALL_SLOTS ? redirections.errorForAllSlots() : redirections.error(only, withTls);
         }
     }
 

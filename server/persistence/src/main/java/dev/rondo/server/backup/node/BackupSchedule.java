@@ -1,7 +1,5 @@
 package dev.rondo.server.backup.node;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.runtime.Agent;
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
@@ -60,9 +58,7 @@ public final class BackupSchedule implements AutoCloseable {
 
     private long step() {
         try {
-            if (!isClosed
-                    && runtime.nanoTime() - dueAtNs >= 0
-                    && (sessions.cluster == null || sessions.cluster.isCoordinator())) {
+            if (!isClosed && runtime.nanoTime() - dueAtNs >= 0 && sessions.cluster.isCoordinator()) {
                 long waitMs = backUpIfDue();
                 dueAtNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(waitMs);
             }
@@ -117,7 +113,7 @@ public final class BackupSchedule implements AutoCloseable {
     private SnapshotLink open(String address) throws IOException {
         return address.equals(THIS_NODE)
                 ? new SnapshotSession(runtime, sessions, config.get(Config.PORT) == 0).start(() -> {})
-                : requireNonNull(sessions.cluster).open(address);
+                : sessions.cluster.open(address);
     }
 
     public void addTo(Metrics metrics) {

@@ -71,8 +71,8 @@ final class SnapshotSession implements SnapshotLink {
         this.runtime = runtime;
         this.owner = owner;
         this.databases = owner.node.get().databases();
-        this.cut = owner.cluster == null ? null : owner.cluster.commonCut();
-        this.groupLog = owner.cluster == null ? null : owner.cluster.writes();
+        this.cut = owner.cluster.commonCut();
+        this.groupLog = owner.cluster.writes();
         this.withTls = withTls;
     }
 

@@ -22,13 +22,11 @@ import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.rdb.Dialect;
 import dev.rondo.server.resp.Ascii;
 import java.util.BitSet;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Gives each connection that reads a snapshot its {@link SnapshotSession}. Thread-safe. */
 public final class SnapshotSessions {
@@ -41,18 +39,13 @@ public final class SnapshotSessions {
     final Config config;
     final Supplier<Node> node;
     final SnapshotSource source;
-    final @Nullable BackupCluster cluster;
+    final BackupCluster cluster;
     final BackupStats stats;
     private final String run;
     private final Map<Connection, SnapshotSession> sessions = new ConcurrentHashMap<>();
 
-    /** @param cluster null without a cluster */
     public SnapshotSessions(
-            NodeRuntime runtime,
-            Config config,
-            Supplier<Node> node,
-            SnapshotSource source,
-            @Nullable BackupCluster cluster) {
+            NodeRuntime runtime, Config config, Supplier<Node> node, SnapshotSource source, BackupCluster cluster) {
         this.runtime = runtime;
         this.stats = new BackupStats(runtime);
         this.run = Long.toHexString(runtime.random().nextLong());
@@ -170,7 +163,7 @@ public final class SnapshotSessions {
 
     /** Whether other nodes may have replaced this one. */
     boolean mayBeReplaced() {
-        return cluster != null && cluster.isReplica()
+        return cluster.isReplica()
                 || node.get()
                         .ownership()
                         .lease()
@@ -188,10 +181,10 @@ public final class SnapshotSessions {
         NodeMemory memory = databases.memory();
 
         return new BackupSourceStatus(
-                cluster == null ? "" : cluster.id(),
+                cluster.id(),
                 run,
-                cluster == null ? List.of() : cluster.peers(withTls),
-                cluster != null && cluster.commonCut() != null,
+                cluster.peers(withTls),
+                cluster.commonCut() != null,
                 served,
                 held,
                 databases.count(),

@@ -16,7 +16,6 @@ import dev.rondo.server.cluster.MemberLookup;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,19 +37,18 @@ public final class RondoCommands {
             + " to \"local\", you can run it from a local connection, otherwise you need to set this option in the"
             + " configuration file, and then restart the server.";
 
-    private final @Nullable ClusterService cluster;
+    private final Supplier<ClusterService> cluster;
     private final @Nullable SafetyCommands safety;
     private final SlotAdmin slots;
     private final Config config;
     private final List<CommandSpec> further;
 
     /**
-     * Creates the commands. On a plain server, {@code cluster} is null, and they answer with an error.
-     *
+     * @param cluster throws a {@link CommandException} if the node has none. The commands then answer with that error
      * @param further the subcommands of gateways and backups, which enable-admin-command does not guard
      */
     public RondoCommands(
-            @Nullable ClusterService cluster,
+            Supplier<ClusterService> cluster,
             @Nullable SafetyCommands safety,
             SlotAdmin slots,
             Config config,
@@ -110,10 +109,7 @@ public final class RondoCommands {
     }
 
     private ClusterService service() {
-        if (cluster == null) {
-            throw new CommandException(Errors.CLUSTER_DISABLED);
-        }
-        return cluster;
+        return cluster.get();
     }
 
     // ---- what there is ----

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Every node that is up votes, unless it leaves.
  *   <li>A new node takes the place of an absent voter, since it is probably that node with an empty folder.
+ *       If that voter returns, the guess was wrong, and it takes the place of another absent one.
  *   <li>Otherwise an absent voter stays. But a group of four or six drops an overdue one, which lowers its quorum.
  * </ul>
  *
@@ -36,7 +37,7 @@ public final class ReplicaPlanner {
             voters = new TreeSet<>(status.voters());
         }
         for (long node : having(State.UP, states.keySet(), states).toList()) {
-            if (voters.add(node) && !status.voters().contains(node)) {
+            if (voters.add(node)) {
                 Stream.concat(having(State.OVERDUE, voters, states), having(State.AWAY, voters, states))
                         .findFirst()
                         .ifPresent(voters::remove);

@@ -44,6 +44,12 @@ class ReplicaPlannerTest {
     }
 
     @Test
+    void aReplacedVoterThatReturnsTakesThePlaceOfAnotherAbsentOne() {
+        assertEquals("01245", plan(5, UP, UP, UP, AWAY, AWAY, UP));
+        assertEquals("01235", plan(6, UP, UP, UP, UP, AWAY, UP));
+    }
+
+    @Test
     void aReplacementThatDiesGivesThePlaceBack() {
         assertEquals("013", plan(3, UP, UP, AWAY, UP));
         assertEquals("012", plan(3, UP, UP, AWAY, AWAY));

@@ -7,6 +7,8 @@ import static dev.rondo.compat.simulation.scenario.Cluster.isError;
 import static dev.rondo.compat.simulation.scenario.Cluster.words;
 import static dev.rondo.compat.testkit.resp.Reply.bulk;
 import static dev.rondo.compat.testkit.resp.Reply.status;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -28,11 +30,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may found and join a replicated server. */
 class GroupMembersTest {
@@ -45,6 +49,33 @@ class GroupMembersTest {
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
+
+    /** After a restart of all nodes, none of them knows which of two absent voters had the new node's address. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptyNodeReplacesItsPredecessorAlthoughAnotherVoterWasAbsentToo(boolean isFirstLost) {
+        Cluster group = scenario.replicated(Mode.RAFT, 5);
+        Machine lost = group.node(isFirstLost ? 3 : 4);
+        Machine late = group.node(isFirstLost ? 4 : 3);
+        group.nodes().forEach(Machine::kill);
+        lost.disk().wipe();
+        group.nodes().stream().filter(each -> each != lost).forEach(Machine::start);
+        group.eventually(() -> group.others().stream().allMatch(Machine::hasStarted));
+        Runnable resume = late.pause();
+        group.sleep(ofSeconds(40));
+        AtomicBoolean isPlanned = new AtomicBoolean();
+        group.simulation()
+                .timeline()
+                .follow(line -> isPlanned.compareAndSet(false, line.contains("1 of them get other")));
+        lost.start();
+        assertTrue(group.simulation().await(ofSeconds(30), ofMillis(1), isPlanned::get));
+        group.others(late).forEach(each -> each.slowDisk(ofMillis(300).toNanos())); // so the change takes its time
+        resume.run();
+
+        group.sleep(ofSeconds(30));
+        assertEquals(5, group.figure(late, "raft_voters"));
+        assertEquals("", group.info(late, "raft_absent_voters"));
+    }
 
     @Test
     void aSingleServerBecomesAGroupThatOutlivesIt() throws IOException {

@@ -12,6 +12,7 @@ import dev.rondo.compat.simulation.network.Impairment;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -244,7 +245,7 @@ final class FaultInjector {
         for (Machine machine : victims) {
             try (RespConnection admin = simulation.connect(machine, Machine.PORT, ASK_TIMEOUT_MS)) {
                 if (admin.command("INFO", "persistence").toString().contains("aof_enabled:1")) {
-                    simulation.timeline().note("BGREWRITEAOF on " + machine + ": " + admin.command("BGREWRITEAOF"));
+                    ask(machine, ASK_TIMEOUT_MS, "BGREWRITEAOF");
                 }
             } catch (UncheckedIOException e) {
                 simulation.timeline().note("no BGREWRITEAOF on " + machine + ": " + e.getCause());
@@ -310,18 +311,36 @@ final class FaultInjector {
         if (!victims.isEmpty() && members().size() - taken.size() >= MIN_NODES) {
             Machine machine = victims.get(0);
             Fault fault = begin(FaultKind.LEAVE, victims, 0);
-            try (RespConnection admin = simulation.connect(machine, Machine.PORT, (int) STOP_TIMEOUT.toMillis())) {
-                Reply reply = admin.command("RONDO", "LEAVE");
-                simulation.timeline().note("RONDO LEAVE: " + reply);
-                if (!reply.isError() && simulation.await(STOP_TIMEOUT, () -> !machine.isAlive())) {
-                    gone.add(machine);
-                }
-            } catch (UncheckedIOException e) {
-                simulation.timeline().note("RONDO LEAVE: " + e.getCause());
+            if (mayLeave(machine) && simulation.await(STOP_TIMEOUT, () -> !machine.isAlive())) {
+                gone.add(machine);
             }
             end(fault, victims);
         }
         victims.forEach(taken::remove);
+    }
+
+    /** Asks a node to leave. Returns false if it is known not to. */
+    private boolean mayLeave(Machine machine) {
+        try {
+            return !ask(machine, (int) STOP_TIMEOUT.toMillis(), "CLUSTER", "LEAVE")
+                    .isError();
+        } catch (UncheckedIOException e) {
+            simulation.timeline().note("no reply of " + machine + ": " + e.getCause());
+            return !(e.getCause() instanceof ConnectException);
+        }
+    }
+
+    /** A command that the node does not even understand fails the run, because its fault would never happen. */
+    private Reply ask(Machine machine, int timeoutMs, String... command) {
+        try (RespConnection admin = simulation.connect(machine, Machine.PORT, timeoutMs)) {
+            Reply reply = admin.command(command);
+            String line = String.join(" ", command) + " on " + machine + ": " + reply;
+            if (reply.isError() && reply.asText().matches("ERR (unknown|syntax|wrong number).*")) {
+                throw new AssertionError(line);
+            }
+            simulation.timeline().note(line);
+            return reply;
+        }
     }
 
     // ---- disks, clocks and links ----

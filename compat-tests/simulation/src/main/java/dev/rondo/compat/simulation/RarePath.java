@@ -23,6 +23,7 @@ enum RarePath {
     ROLLBACK(Sign.COUNTER, "raft_writes_rolled_back"),
     LEADER_WITHOUT_MAJORITY(Sign.LOG, "no majority has answered in time"),
     CHANGE_OF_VOTERS(Sign.LOG, "get other members"),
+    LEAVE(Sign.LOG, "CLUSTER LEAVE on .*OK"),
     WRONG_CLOCK(Sign.LOG, "Keys expire by the time of the cluster"),
     EVICTION(Sign.COUNTER, "evicted_keys"),
     EXPIRY(Sign.COUNTER, "expired_keys"),
@@ -30,7 +31,7 @@ enum RarePath {
     BACKUP(Sign.LOG, "Backed up");
 
     private enum Sign {
-        /** A regular expression for a part of a line of a node's log. */
+        /** A regular expression for a part of a line of the timeline, which has the logs of all nodes. */
         LOG,
         /** A field of INFO that is above 0. */
         COUNTER

@@ -28,7 +28,11 @@ public interface CrossSlotWrite {
         void runOnCopies(byte[] writtenKey) throws IOException;
     }
 
-    /** @throws IOException if the target fails, or lacks what the source had */
+    /**
+     * Repeats a command at the target, in parts of one slot each.
+     *
+     * @throws IOException if the target fails, or lacks what the source had
+     */
     void split(byte[][] arguments, byte[][] keys, Target target) throws IOException;
 
     /** For a command that is a list of groups of so many arguments: runs the command {@code name} for each group. */

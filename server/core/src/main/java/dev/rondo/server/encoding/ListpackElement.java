@@ -163,7 +163,7 @@ public final class ListpackElement {
         return value << 64 - bits >> 64 - bits;
     }
 
-    /** As {@link #littleEndian}, for a number with a sign. */
+    /** As {@link LittleEndian#read}, for a number with a sign. */
     public static long signedLittleEndian(byte[] bytes, int at, int count) {
         long bits = at <= bytes.length - Long.BYTES ? (long) LONGS.get(bytes, at) : LittleEndian.read(bytes, at, count);
         return signed(bits, Byte.SIZE * count);

@@ -3,6 +3,8 @@ package dev.rondo.compat.clients.changes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs one {@link Use} on a thread of its own during one change of the cluster, and notes the outcome. Thread-safe. */
 final class Application {
@@ -93,6 +95,11 @@ final class Application {
         synchronized (this) {
             return worst;
         }
+    }
+
+    /** Where the use is now, a line for each call. */
+    String stack() {
+        return Stream.of(thread.getStackTrace()).map(String::valueOf).collect(Collectors.joining("\n"));
     }
 
     /** The first error with the worst outcome; empty if there was none. */

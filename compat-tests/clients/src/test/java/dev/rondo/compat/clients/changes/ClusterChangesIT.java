@@ -10,6 +10,7 @@ import dev.rondo.compat.clients.changes.uses.LettuceUses;
 import dev.rondo.compat.clients.changes.uses.RedissonUses;
 import dev.rondo.compat.clients.changes.uses.SpringOnJedisUses;
 import dev.rondo.compat.clients.changes.uses.SpringOnLettuceUses;
+import dev.rondo.compat.testkit.resp.RespConnection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -176,8 +177,28 @@ class ClusterChangesIT {
                 System.out.println(line);
             }
             if (!cluster.agrees(row, change, outcome)) {
-                disagreements.add(line);
+                disagreements.add(outcome == Outcome.FAILS ? line + evidenceOfHang(application, cluster) : line);
             }
         }
+    }
+
+    /** Tells a request that waits in the client from one that waits in a node. */
+    private static String evidenceOfHang(Application application, ChangingCluster cluster) {
+        StringBuilder text = new StringBuilder("\n" + application.stack());
+        for (int port : cluster.ports()) {
+            try (RespConnection node = RespConnection.to(port)) {
+                text.append("\nThe node at ")
+                        .append(port)
+                        .append(":\n")
+                        .append(node.command("CLUSTER", "NODES").asText());
+                node.command("CLIENT", "LIST")
+                        .asText()
+                        .lines()
+                        .filter(line ->
+                                !line.contains(" qbuf=0 ") || !line.contains(" omem=0 ") || line.contains("Lettuce"))
+                        .forEach(line -> text.append(line).append('\n'));
+            }
+        }
+        return text.toString();
     }
 }

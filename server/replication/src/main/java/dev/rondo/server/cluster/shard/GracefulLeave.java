@@ -36,6 +36,9 @@ public final class GracefulLeave {
 
     private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** The same for a node that will not return. Lettuce fetches a map at most every 5 s, and may have half the moves. */
+    private static final long LONGEST_LAST_LINGER_NS = TimeUnit.SECONDS.toNanos(7);
+
     /** If the planner moves nothing for this time, it has no place for the rest. A silent node is excluded sooner. */
     private static final long STANDSTILL_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -201,7 +204,8 @@ public final class GracefulLeave {
             shards.broker().dropShardSubscribers();
         }
         long shortestNs = hasClients ? QUIET_NS : 0;
-        long longestNs = Math.min(LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
+        long longestNs =
+                Math.min(shards.isLeaving() ? LONGEST_LAST_LINGER_NS : LONGEST_LINGER_NS, timeoutMs * 1_000_000L);
         long startNs = runtime.nanoTime();
         long nowNs = startNs;
         try {

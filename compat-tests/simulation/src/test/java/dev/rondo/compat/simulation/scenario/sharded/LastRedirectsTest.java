@@ -11,6 +11,7 @@ import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -37,6 +38,18 @@ class LastRedirectsTest {
             assertError("MOVED", client.command("GET", "key"));
         }
 
+        cluster.eventually(ofSeconds(1), () -> !leaver.isAlive());
+    }
+
+    /** Lettuce can be that long without a new map. Its requests would then wait for a node that never returns. */
+    @Test
+    void aNodeThatLeavesForGoodRedirectsForMoreThanFiveSeconds() {
+        Cluster cluster = scenario.sharded(Mode.ASYNC, 3);
+        Machine leaver = cluster.primaryOf("key");
+        RespConnection client = cluster.connect(leaver);
+        assertEquals(OK, client.command("CLUSTER", "LEAVE", "FORCE"));
+        cluster.eventually(() -> Cluster.isError(client.command("GET", "key"), "MOVED"));
+        cluster.always(ofSeconds(6), () -> Cluster.isError(client.command("GET", "key"), "MOVED"));
         cluster.eventually(ofSeconds(1), () -> !leaver.isAlive());
     }
 }

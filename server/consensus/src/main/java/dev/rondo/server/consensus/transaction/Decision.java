@@ -1,6 +1,8 @@
 package dev.rondo.server.consensus.transaction;
 
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A transaction that takes effect. The home of the transaction notes the decision when it is made, until all groups
@@ -20,7 +22,8 @@ record Decision(TransactionId id, List<SlotEffects> effects) {
         return name.startsWith(NAME);
     }
 
-    boolean changes(Reservation reservation) {
-        return effects.stream().anyMatch(each -> each.reservation().equals(reservation));
+    /** The reservations of the slots that change. There can be 16,384, so callers keep the result. */
+    Set<Reservation> changed() {
+        return effects.stream().map(SlotEffects::reservation).collect(Collectors.toSet());
     }
 }

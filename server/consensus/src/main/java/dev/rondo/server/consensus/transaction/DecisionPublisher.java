@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -19,6 +20,11 @@ final class DecisionPublisher {
     private static final class Unfinished {
         final Map<Integer, List<SlotEffects>> left = new TreeMap<>();
         final RetryBackoff told = new RetryBackoff();
+        final Set<Reservation> changed;
+
+        Unfinished(Set<Reservation> changed) {
+            this.changed = changed;
+        }
     }
 
     private final Groups groups;
@@ -49,7 +55,7 @@ final class DecisionPublisher {
         if (all.containsKey(decision.id())) {
             return;
         }
-        Unfinished unfinished = new Unfinished();
+        Unfinished unfinished = new Unfinished(decision.changed());
         for (SlotEffects each : decision.effects()) {
             unfinished
                     .left
@@ -58,6 +64,18 @@ final class DecisionPublisher {
         }
         all.put(decision.id(), unfinished);
         tell(decision.id(), unfinished);
+    }
+
+    /**
+     * Whether a decision changes a reserved slot. The holder of each slot may ask, so this must not read the whole
+     * note.
+     */
+    boolean changes(TransactionId id, byte[] note, Reservation reservation) {
+        Unfinished known = all.get(id);
+        return (known != null
+                        ? known.changed
+                        : TransactionCodec.decodeDecision(note).changed())
+                .contains(reservation);
     }
 
     private void tell(TransactionId id, Unfinished unfinished) {

@@ -324,8 +324,9 @@ final class TransactionCoordinator {
     private void decided(Attempt attempt, Decision decision) {
         end(attempt);
         publisher.finish(decision);
+        Set<Reservation> changed = decision.changed();
         List<Integer> unchanged = attempt.reservations.stream()
-                .filter(each -> !decision.changes(each))
+                .filter(each -> !changed.contains(each))
                 .map(Reservation::slot)
                 .toList();
         free(attempt.id, unchanged);
@@ -345,7 +346,7 @@ final class TransactionCoordinator {
         if (note == null) {
             return;
         }
-        if (note.length == 0 || !TransactionCodec.decodeDecision(note).changes(question.reservation())) {
+        if (note.length == 0 || !publisher.changes(id, note, question.reservation())) {
             groups.send(
                     from, TransactionCodec.encode(new TransactionMessage.Release(id, List.of(question.reservation()))));
         } // otherwise the publisher tells it

@@ -12,6 +12,7 @@ import dev.rondo.compat.checks.fault.Effect;
 import dev.rondo.compat.checks.fault.Fault;
 import dev.rondo.compat.checks.fault.FaultKind;
 import dev.rondo.compat.checks.fault.Faults;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -200,7 +201,23 @@ final class ShardedPromise implements Promise {
         }
         boolean isKill = fault.effect() == Effect.CRASH && fault.kind() != FaultKind.POWER_CUT;
         long unsyncedNs = isKill ? 0 : durability.aof() == Aof.NO ? NO_FSYNC_NS : EVERYSEC_NS;
-        return fault.beginNs() - unsyncedNs - lossWindowNs;
+        return beforeRunningFor(unsyncedNs + lossWindowNs, fault);
+    }
+
+    /** The time from which the victims of a fault had run for so long. A frozen process can't write or sync. */
+    private long beforeRunningFor(long durationNs, Fault fault) {
+        long sinceNs = fault.beginNs() - durationNs;
+        List<Fault> freezes = faults.all().stream()
+                .filter(other -> other.effect() == Effect.FREEZE && other.beginNs() < fault.beginNs())
+                .filter(other -> other.victims().stream().anyMatch(fault.victims()::contains))
+                .sorted(Comparator.comparingLong(Fault::beginNs).reversed())
+                .toList();
+        for (Fault freeze : freezes) {
+            if (freeze.endNs() > sinceNs) {
+                sinceNs -= Math.min(freeze.endNs(), fault.beginNs()) - freeze.beginNs();
+            }
+        }
+        return sinceNs;
     }
 
     // ---- the network splits ----

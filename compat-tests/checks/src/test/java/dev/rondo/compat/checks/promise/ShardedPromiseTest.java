@@ -271,6 +271,19 @@ class ShardedPromiseTest {
     }
 
     @Test
+    void theLastSecondDoesNotCountTheTimeOfAFreeze() {
+        Story story = new Story(Form.SINGLE, Mode.ASYNC, 1)
+                .with(Aof.EVERYSEC)
+                .fault(HANG, 1_000, 5_000, 0)
+                .fault(HANG, 10_000, 19_900, 0)
+                .fault(POWER_CUT, 20_000, 21_000, 0)
+                .whole(40_000);
+
+        assertTrue(story.mayLose(0, GATEWAY, 9_500));
+        assertFalse(story.mayLose(0, GATEWAY, 7_000));
+    }
+
+    @Test
     void aSingleServerLosesNothingInAStopOrAFreeze() {
         for (FaultKind kind : List.of(STOP, HANG)) {
             assertFalse(new Story(Form.SINGLE, Mode.ASYNC, 1)

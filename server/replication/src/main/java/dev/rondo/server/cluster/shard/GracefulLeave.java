@@ -36,7 +36,7 @@ public final class GracefulLeave {
 
     private static final long LONGEST_LINGER_NS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The same for a node that will not return. Lettuce fetches a map at most every 5 s, and may have half the moves. */
+    /** The same for a node that will not return. Lettuce fetches a new map at most every 5 s. */
     private static final long LONGEST_LAST_LINGER_NS = TimeUnit.SECONDS.toNanos(7);
 
     /** If the planner moves nothing for this time, it has no place for the rest. A silent node is excluded sooner. */

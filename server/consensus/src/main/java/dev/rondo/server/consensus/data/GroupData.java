@@ -35,7 +35,7 @@ public final class GroupData {
     private int ticks;
     private int lastScrubbed;
 
-    /** @param states of all groups, whose ranges of slots have the same size */
+    /** @param states one for each group. All groups have the same number of slots */
     public GroupData(
             GroupParts parts,
             List<GroupReplica> states,

@@ -72,10 +72,10 @@ final class DecisionPublisher {
      */
     boolean changes(TransactionId id, byte[] note, Reservation reservation) {
         Unfinished known = all.get(id);
-        return (known != null
-                        ? known.changed
-                        : TransactionCodec.decodeDecision(note).changed())
-                .contains(reservation);
+        if (known != null) {
+            return known.changed.contains(reservation);
+        }
+        return TransactionCodec.decodeDecision(note).changed().contains(reservation);
     }
 
     private void tell(TransactionId id, Unfinished unfinished) {

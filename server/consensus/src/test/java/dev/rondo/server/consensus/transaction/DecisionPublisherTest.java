@@ -13,7 +13,7 @@ class DecisionPublisherTest {
     private static final Reservation LATER = new Reservation(1, 11);
     private static final Decision DECISION = new Decision(ID, List.of(new SlotEffects(CHANGED, List.of())));
 
-    /** All slots are in group 0, whose leader never answers. */
+    /** All slots are in group 0. Its leader never answers. */
     private final Groups groups = (Groups) Proxy.newProxyInstance(
             getClass().getClassLoader(), new Class<?>[] {Groups.class}, (proxy, method, arguments) -> 0);
 

@@ -64,6 +64,7 @@ final class ShardedPromise implements Promise {
                 || durability.continuesWithoutReplicas() && lagsSinceNs(fault, write.slot()) < fault.beginNs();
         return needsNoReplica && mayBeUnsent(fault, write)
                 || mayLoseWithAllCopies(fault, write)
+                || mayBeReset(fault, write)
                 || mayLoseInMerge(fault, write, isRegister);
     }
 
@@ -161,6 +162,15 @@ final class ShardedPromise implements Promise {
                         && other.victims().equals(fault.victims())
                         && other.endNs() >= fault.struckNs()))
                 .toList();
+    }
+
+    /** With {@code lost-slots reset}: one copy has ended, and the other one is cut off before there is a new one. */
+    private boolean mayBeReset(Fault fault, Request write) {
+        return durability.resetsLostSlots()
+                && divides(fault, write.slot())
+                && fault.holdersOf(write.slot()) > 0
+                && write.fromNs() <= fault.inEffectNs()
+                && earlierTroubles(fault, write.slot()).anyMatch(this::endsCopies);
     }
 
     /** With {@code lost-slots wait}, a slot starts empty only if no node is left that remembers it. */

@@ -207,6 +207,18 @@ class ShardedPromiseTest {
     }
 
     @Test
+    void aCutAfterACrashLosesOldWritesOnlyIfLostSlotsAreReset() {
+        Story story = replica()
+                .fault(KILL, 10_000, 30_000, 0)
+                .fault(ISOLATE, 12_000, 30_000, 1)
+                .whole(40_000);
+
+        assertFalse(story.mayLoseLatest(0, 0, 1_000), "the slot must wait for its data");
+        assertTrue(story.resettingLostSlots().mayLoseLatest(0, 0, 1_000));
+        assertFalse(story.mayLoseLatest(1, 1, 1_000), "the crash has hit no copy of this slot");
+    }
+
+    @Test
     void faultsDoNotOverlapIfTheClusterWasWholeBetweenThem() {
         Story story = replica()
                 .fault(KILL, 10_000, 11_000, 0)

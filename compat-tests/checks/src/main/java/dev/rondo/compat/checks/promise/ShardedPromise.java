@@ -72,6 +72,7 @@ final class ShardedPromise implements Promise {
     public boolean mayUndo(Fault fault, Request request) {
         return mayBeUnsent(fault, request)
                 || mayLose(fault, request, false)
+                || mayAwaitDisk(fault, request)
                 || divides(fault, request.slot()) && isNearSplit(fault, request, lossWindowNs);
     }
 
@@ -162,6 +163,17 @@ final class ShardedPromise implements Promise {
                         && other.victims().equals(fault.victims())
                         && other.endNs() >= fault.struckNs()))
                 .toList();
+    }
+
+    /** With {@code appendfsync always}, clients can read a write whose own reply a full or slow disk holds back. */
+    private boolean mayAwaitDisk(Fault fault, Request request) {
+        return endsCopies(fault)
+                && request.fromNs() <= downSinceNs(fault)
+                && request.toNs() >= fault.beginNs()
+                && faults.all().stream()
+                        .filter(disk -> disk.effect() == Effect.DISK)
+                        .filter(disk -> disk.victims().stream().anyMatch(fault.victims()::contains))
+                        .anyMatch(disk -> disk.isInForce(request.fromNs(), fault.beginNs()));
     }
 
     /** With {@code lost-slots reset}: one copy has ended, and the other one is cut off before there is a new one. */

@@ -219,6 +219,20 @@ class ShardedPromiseTest {
     }
 
     @Test
+    void aKillUndoesAWriteWithoutAReplyThatAFullDiskHasNotTaken() {
+        Request unanswered = new Request(0, 0, Story.ns(11_000), Story.ns(14_000));
+        Story kill = new Story(Form.SINGLE, Mode.ASYNC, 1).with(Aof.ALWAYS).fault(KILL, 12_000, 13_000, 0);
+        Story fullDisk = new Story(Form.SINGLE, Mode.ASYNC, 1)
+                .with(Aof.ALWAYS)
+                .fault(FaultKind.FULL_DISK, 10_000, 15_000, 0)
+                .fault(KILL, 12_000, 13_000, 0);
+
+        assertFalse(kill.whole(20_000).excuses().allowsUndoing(unanswered, Story.ns(20_000)));
+        assertTrue(fullDisk.whole(20_000).excuses().allowsUndoing(unanswered, Story.ns(20_000)));
+        assertFalse(fullDisk.excuses().allowsUndoing(Story.request(0, 0, 11_000), Story.ns(20_000)), "it was answered");
+    }
+
+    @Test
     void faultsDoNotOverlapIfTheClusterWasWholeBetweenThem() {
         Story story = replica()
                 .fault(KILL, 10_000, 11_000, 0)

@@ -104,7 +104,7 @@ final class ListCommands {
         }
         list.prepareFor(bytes, call.count() - 2, call.limits());
         for (int i = 2; i < call.count(); i++) {
-            add(call, list, call.argument(i), left);
+            list.addPrepared(call.argument(i), left, call.limits());
         }
         call.keys().changed(entry, EventClass.LIST, pushed(left));
         call.reply().integer(list.size());

@@ -103,12 +103,34 @@ public final class ListValue extends Value implements Sortable {
 
     private static final int EMPTY_LISTPACK_BYTES = new Listpack().sizeBytes();
 
+    /** A million empty elements have no bytes of their own, but must not end in one listpack. */
+    private static final int MAX_PREPARED_BYTES = 32 * 1024;
+
+    /**
+     * Adds one of the elements that {@link #prepareFor} has counted. That count leaves out their headers. So the list
+     * can be one listpack a little above the limit, as in Redis.
+     */
+    public void addPrepared(byte[] element, boolean isAtHead, Limits limits) {
+        if (!quicklist && nodes.count() == 1 && nodes.last().sizeBytes() > MAX_PREPARED_BYTES) {
+            prepareFor(element.length, 1, limits);
+        }
+        if (isAtHead) {
+            insertFirst(element, limits);
+        } else {
+            insertLast(element, limits);
+        }
+    }
+
     /**
      * Adds an element at the head. If there are several nodes, the first one has spare room at its start, and the last
      * one at its end. So single additions seldom move other elements.
      */
     public void addFirst(byte[] element, Limits limits) {
         prepareFor(element.length, 1, limits);
+        insertFirst(element, limits);
+    }
+
+    private void insertFirst(byte[] element, Limits limits) {
         if (nodes.count() == 0 || !takes(limits, nodes.get(0), element)) {
             nodes.addFirst(nodes.count() == 0 ? nodeOf(element) : nodeBeside(nodes.get(0), true, element, limits));
             return;
@@ -124,6 +146,10 @@ public final class ListValue extends Value implements Sortable {
 
     public void addLast(byte[] element, Limits limits) {
         prepareFor(element.length, 1, limits);
+        insertLast(element, limits);
+    }
+
+    private void insertLast(byte[] element, Limits limits) {
         if (nodes.count() == 0 || !takes(limits, nodes.last(), element)) {
             nodes.addLast(nodes.count() == 0 ? nodeOf(element) : nodeBeside(nodes.last(), false, element, limits));
         } else if (nodes.count() > 1) {

@@ -207,6 +207,19 @@ class ListValueTest {
     }
 
     @Example
+    void theHeadersOfOnePushCountOnlyIfTheyAreFarAboveTheLimit() {
+        ListValue list = new ListValue();
+        list.prepareFor(8000, 1000, EIGHT_KB);
+        IntStream.range(0, 1000).forEach(i -> list.addPrepared(bytes("eight by"), true, EIGHT_KB));
+        assertEquals("listpack", list.encoding());
+
+        ListValue empties = new ListValue();
+        empties.prepareFor(0, 100_000, EIGHT_KB);
+        IntStream.range(0, 100_000).forEach(i -> empties.addPrepared(bytes(""), true, EIGHT_KB));
+        assertEquals("quicklist", empties.encoding());
+    }
+
+    @Example
     void aFormIsChosenForAllElementsOfAPushAtOnce() {
         ListValue list = new ListValue();
         list.prepareFor(8186, 2, EIGHT_KB);

@@ -125,12 +125,18 @@ final class ScriptFamily {
             case 14 -> "cjson.decode(" + draw.oneOf(one, "'[1,2,{\"a\":[]}]'", "'{\"ok\":\"fine\"}'", "'nope'") + ")";
             case 15 -> "cmsgpack.unpack(cmsgpack.pack(" + one + "))";
             case 16 -> "select(2, pcall(function() return " + one + " end))";
-            case 17 -> "redis." + draw.oneOf("error_reply", "status_reply", "sha1hex") + "(" + one + ")";
+            case 17 -> helperCall(draw.oneOf("error_reply", "status_reply", "sha1hex"), one);
             case 18 -> "struct.pack(" + draw.oneOf("'>I2'", "'i4'", "'s'", "'bz'") + ", " + one + ")";
             case 19 -> "bit." + draw.oneOf("bnot", "tohex", "tobit", "bswap") + "(" + one + ")";
             case 20 -> "(" + one + ")[1]";
             default -> "tonumber(" + one + ")";
         };
+    }
+
+    /** The words of errors have known differences, which nobody could recognize in their digest. */
+    private static String helperCall(String function, String argument) {
+        boolean hidesError = function.equals("sha1hex") && argument.contains("pcall");
+        return "redis." + function + "(" + (hidesError ? "a" : argument) + ")";
     }
 
     private static String simple(Draw draw) {

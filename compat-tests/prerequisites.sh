@@ -4,7 +4,7 @@
 # A test that needs such a program has a tag. The function prepare_TAG finds or installs the program. If it can't, it
 # sets $missing to what is not tested, and to the remedy.
 
-optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm ipv6 mount'
+optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm haproxy tools ipv6 mount'
 
 # Installs packages of the system, without starting any service of theirs.
 install_script='
@@ -184,6 +184,22 @@ prepare_helm() {
     PATH=$PATH:$root/target/helm/bin
     has_programs helm || install_in_target helm kubernetes-helm
     has_programs helm || missing="The Helm chart. Install Helm, 3 or newer, or micromamba."
+}
+
+prepare_haproxy() {
+    PATH=$PATH:/usr/sbin
+    has_programs haproxy || install_packages haproxy
+    has_programs haproxy || missing="The soak tests behind a load balancer. Install haproxy."
+}
+
+find_tools() {
+    has_programs prometheus-redis-exporter && works php -r 'require "Predis/autoload.php";'
+}
+
+prepare_tools() {
+    set -- prometheus-redis-exporter php-cli php-nrk-predis
+    find_tools || install_packages "$@"
+    find_tools || missing="The soak tests with redis_exporter and Predis. Install $*."
 }
 
 prepare_ipv6() {

@@ -1,4 +1,5 @@
 // BullMQ with flows. With the name of a queue, this is a worker; without one, it adds jobs for JobQueue.java.
+import { setTimeout } from 'node:timers/promises';
 import { FlowProducer, Worker } from 'bullmq';
 import { serve } from './checks.mjs';
 
@@ -8,7 +9,8 @@ const options = { connection: { url: process.env.REDIS_URL } };
 function work(queue) {
     const report = async job => Object.values(await job.getChildrenValues()).forEach(name => console.log(`done ${name}`));
     new Worker(`${queue}-parts`, async job => job.name, options).on('error', console.error);
-    new Worker(queue, report, options).on('error', console.error);
+    const slow = async job => { await setTimeout(50); console.log(`done ${job.name}`); };
+    new Worker(queue, job => job.name === 'report' ? report(job) : slow(job), options).on('error', console.error);
 }
 
 function produce() {
@@ -17,6 +19,9 @@ function produce() {
         async add(queue, ...names) {
             const children = names.map(name => ({ name, queueName: `${queue}-parts` }));
             await flows.add({ name: 'report', queueName: queue, children });
+        },
+        async flood(queue, ...names) {
+            await flows.addBulk(names.map(name => ({ name, queueName: queue })));
         },
     });
 }

@@ -7,13 +7,14 @@ class Report
   include Sidekiq::Worker
 
   def perform(name)
+    sleep 0.05 if name.start_with?('slow')
     $stdout.write("done #{name}\n")
   end
 end
 
 unless Sidekiq.server?
   $stdin.each_line do |line|
-    _add, queue, *names = line.split
+    _add_or_flood, queue, *names = line.split
     names.zip(%w[high low].cycle) { |name, priority| Report.set(queue: "#{queue}-#{priority}").perform_async(name) }
     puts '= OK'
   end

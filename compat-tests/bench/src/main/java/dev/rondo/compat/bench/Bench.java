@@ -30,6 +30,7 @@ import picocli.CommandLine.Spec;
             TypesBench.class,
             DiskBench.class,
             FailoverBench.class,
+            RelayBench.class,
             MemoryBench.class,
             FillBench.class,
             TailBench.class

@@ -13,13 +13,17 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /**
- * A library for jobs. Its producer answers "add QUEUE JOB...". Its workers print "done JOB", so the proof that a job
+ * A library for jobs. Its producer answers "add QUEUE JOB...", and for {@link #underLoad} also "flood".
+ * Its workers print "done JOB", so the proof that a job
  * has run is outside of the server.
  *
  * <p>Between {@link #begin} and {@link #resume}, the queue "live" has a worker that waits for jobs, and the queue
@@ -63,6 +67,39 @@ final class JobQueue implements Application {
         awaitExpected();
     }
 
+    /** The jobs that have not run, and the runs of jobs that had run before. */
+    record Damage(int lost, int doubled) {}
+
+    /** Repeats an event while the workers are busy with jobs that take 50 ms. */
+    Damage underLoad(int furtherWorkers, int events, int jobsPerEvent, Runnable event) throws IOException {
+        IntStream.range(0, furtherWorkers).forEach(i -> startWorker("live"));
+        for (int i = 0; i < events; i++) {
+            String jobs = IntStream.range(i * jobsPerEvent, (i + 1) * jobsPerEvent)
+                    .mapToObj(number -> "slow-" + number)
+                    .collect(Collectors.joining(" "));
+            int earlier = done().size();
+            assertEquals("OK", producer.ask("flood live " + jobs));
+            Awaitility.await().atMost(Duration.ofSeconds(90)).until(() -> done().size() > earlier);
+            event.run();
+        }
+        AtomicInteger seen = new AtomicInteger();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .pollInterval(Duration.ofSeconds(10))
+                .until(() -> seen.getAndSet(done().size()) == seen.get());
+        List<String> done = done();
+        int distinct = Set.copyOf(done).size();
+        return new Damage(events * jobsPerEvent - distinct, done.size() - distinct);
+    }
+
+    private List<String> done() throws IOException {
+        return DONE.matcher(Files.readString(log))
+                .results()
+                .map(job -> job.group(1))
+                .sorted()
+                .toList();
+    }
+
     private List<String> add(String queue, String batch) {
         List<String> jobs =
                 IntStream.range(0, JOBS).mapToObj(i -> batch + "-" + i).toList();
@@ -91,15 +128,7 @@ final class JobQueue implements Application {
                     String output = Files.readString(log);
                     assertTrue(areAlive && !output.contains("CROSSSLOT"), output);
                 })
-                .untilAsserted(() -> {
-                    String output = Files.readString(log);
-                    List<String> done = DONE.matcher(output)
-                            .results()
-                            .map(job -> job.group(1))
-                            .sorted()
-                            .toList();
-                    assertEquals(expected.stream().sorted().toList(), done, output);
-                });
+                .untilAsserted(() -> assertEquals(expected.stream().sorted().toList(), done(), Files.readString(log)));
     }
 
     @Override

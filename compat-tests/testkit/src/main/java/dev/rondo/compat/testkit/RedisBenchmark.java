@@ -41,12 +41,20 @@ public final class RedisBenchmark {
      *     limit. It loops forever after a leaving node has closed one of its connections.
      */
     public Measurement run(int port, boolean cluster, String test, int depth, int requests) {
+        return run(port, cluster ? List.of("--cluster") : List.of(), test, depth, requests);
+    }
+
+    /** Like {@link #run}, with a new connection for each request. */
+    public Measurement runWithNewConnections(int port, String test, int requests) {
+        return run(port, List.of("-k", "0"), test, 1, requests);
+    }
+
+    private Measurement run(int port, List<String> options, String test, int depth, int requests) {
+        boolean cluster = options.contains("--cluster");
         List<String> command = new ArrayList<>(List.of("redis-benchmark", "-h", "127.0.0.1", "-p", text(port)));
         command.addAll(List.of("-t", test.toLowerCase(Locale.ROOT), "-c", text(clients), "-P", text(depth)));
         command.addAll(List.of("-d", text(dataBytes), "-r", text(keys), "-n", text(requests)));
-        if (cluster) {
-            command.add("--cluster");
-        }
+        command.addAll(options);
         if (test.equalsIgnoreCase("EVAL")) { // a command replaces the tests of redis-benchmark
             command.addAll(List.of("EVAL", SCRIPT, "1", cluster ? "limit:{tag}:__rand_int__" : "limit:__rand_int__"));
         }

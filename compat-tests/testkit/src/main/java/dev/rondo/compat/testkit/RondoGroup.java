@@ -1,5 +1,6 @@
 package dev.rondo.compat.testkit;
 
+import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -94,6 +95,17 @@ public final class RondoGroup implements AutoCloseable {
                 List.of("raft_pending:", "raft_replicas_in_sync:" + (running().count() - 1));
         return await(() -> running().findAny().map(any -> this).filter(any -> running()
                 .allMatch(node -> info(node).containsAll(whole))));
+    }
+
+    /** Sends FAILOVER, and waits until another node is the primary and the group is whole again. */
+    public void failOver() {
+        ServerProcess old = primary();
+        Reply reply = old.ask("FAILOVER");
+        if (reply.isError()) {
+            throw new IllegalStateException("FAILOVER is refused: " + reply);
+        }
+        await(() -> Optional.of(primary()).filter(node -> !node.equals(old)));
+        awaitWhole();
     }
 
     /** Starts one more node, and waits until it is in sync. */

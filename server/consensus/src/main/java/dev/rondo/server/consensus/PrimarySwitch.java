@@ -4,17 +4,14 @@ import dev.rondo.membership.Member;
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.replicated.Group;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs one orderly switch at a time, on a thread of its own: first the drains, then the transfer. Thread-safe. */
+/** Runs one orderly switch at a time, on a thread of its own: first the drain, then the transfer. Thread-safe. */
 final class PrimarySwitch {
     private static final Logger log = LoggerFactory.getLogger(PrimarySwitch.class);
 
@@ -22,15 +19,15 @@ final class PrimarySwitch {
     private static final long PAUSE_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeRuntime runtime;
-    private final List<Group.Drain> drains = new CopyOnWriteArrayList<>();
     private final Runnable prepare;
     private final Supplier<Member> transfer;
     private @Nullable CompletableFuture<Member> last; // guarded by this
+    private volatile Group.@Nullable Drain clients;
     private volatile boolean isForced;
     private volatile long endedAtNs;
 
     /**
-     * @param prepare runs before the drains, and may wait
+     * @param prepare runs before the drain, and may wait
      * @param transfer waits for the new primary and returns it, or throws
      */
     PrimarySwitch(NodeRuntime runtime, Runnable prepare, Supplier<Member> transfer) {
@@ -39,8 +36,8 @@ final class PrimarySwitch {
         this.transfer = transfer;
     }
 
-    void add(Group.Drain drain) {
-        drains.add(drain);
+    void drainBy(Group.Drain drain) {
+        clients = drain;
     }
 
     synchronized boolean isUnderWay() {
@@ -50,7 +47,7 @@ final class PrimarySwitch {
     /**
      * Begins a switch, or returns the one that is under way.
      *
-     * @param forces whether it goes on although requests still run when the drains give up
+     * @param forces whether it goes on although requests still run when the drain gives up
      */
     synchronized CompletableFuture<Member> begin(boolean forces) {
         isForced = forces || isForced && isUnderWay();
@@ -69,27 +66,28 @@ final class PrimarySwitch {
 
     private Member run() {
         prepare.run();
+        Group.Drain drain = clients;
         try {
-            drain();
+            drain(drain);
             return transfer.get();
         } catch (RuntimeException e) {
             log.warn("The switch of the primary has failed: {}", e.getMessage());
             throw e;
         } finally {
             endedAtNs = runtime.nanoTime();
-            drains.forEach(each -> Guard.run(log, "Clients can't go on after a switch", each::end));
+            if (drain != null) {
+                Guard.run(log, "Clients can't go on after a switch", drain::end);
+            }
         }
     }
 
-    private void drain() {
-        try {
-            runtime.join(CompletableFuture.allOf(
-                    drains.stream().map(Group.Drain::begin).toArray(CompletableFuture<?>[]::new)));
-        } catch (CompletionException e) {
-            if (!isForced) {
-                throw new IllegalStateException("A request still runs after shutdown-timeout.", e);
-            }
-            log.warn("The primary changes although a request still runs after shutdown-timeout");
+    private void drain(Group.@Nullable Drain drain) {
+        if (drain == null || drain.begin()) {
+            return;
         }
+        if (!isForced) {
+            throw new IllegalStateException("A request still runs after shutdown-timeout, or the replicas lag.");
+        }
+        log.warn("The primary changes although a request still runs, or the replicas lag");
     }
 }

@@ -231,7 +231,7 @@ final class ReplicatedGroup implements Group {
 
     @Override
     public void drainBy(Drain drain) {
-        primarySwitch.add(drain);
+        primarySwitch.drainBy(drain);
     }
 
     @Override

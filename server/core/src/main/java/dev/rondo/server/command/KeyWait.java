@@ -50,6 +50,11 @@ public record KeyWait(
             return false;
         }
 
+        /** A request that waits for the same, also if the keys change before it runs. It has the same timeout. */
+        default byte[][] repeatable(byte[][] request) {
+            return request;
+        }
+
         /** Serves the client from a ready key and replies. The effects are those of the non-blocking command. */
         public void take(Call call, byte[] key);
     }

@@ -118,6 +118,29 @@ public final class RequestDecoder {
         return arguments.length > 0;
     }
 
+    /** Whether the decoder drops the present request, because there is no room for it. */
+    public boolean isSkipping() {
+        return isSkipping;
+    }
+
+    /** Writes what it has consumed of an incomplete request, and forgets that. It must not be {@link #isSkipping}. */
+    public void takeIncomplete(ReplyWriter to) {
+        if (!isWithinRequest()) {
+            return;
+        }
+        to.array(expectedArguments);
+        for (int i = 0; i < argumentCount; i++) {
+            to.bulk(arguments[i]);
+        }
+        if (bulkLength != NONE) {
+            to.raw(Ascii.bytes("$" + bulkLength + "\r\n"));
+        }
+        if (bulk != null) {
+            to.raw(bulk, 0, bulkReceived);
+        }
+        rewind(position);
+    }
+
     /** The memory in bytes that the incomplete request takes. */
     long heldBytes() {
         long held = 8L * arguments.length;

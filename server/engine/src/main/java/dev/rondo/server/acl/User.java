@@ -154,6 +154,12 @@ public final class User {
         return worst;
     }
 
+    /** Whether a client of this user may keep its subscription to a channel or pattern. */
+    public boolean mayListenTo(byte[] name, boolean isPattern) {
+        return selectors.stream()
+                .anyMatch(each -> each.hasAllChannels() || Selector.allowsChannel(each.channels(), name, isPattern));
+    }
+
     /** Whether this user may run a request that reads further keys, which its arguments do not name. */
     public boolean mayReadAnyKeyWith(int database, CommandMetadata command, byte[][] arguments) {
         if (unrestricted) {

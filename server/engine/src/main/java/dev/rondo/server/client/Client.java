@@ -45,9 +45,9 @@ public final class Client implements Caller {
     private volatile Tracking tracking = Tracking.NONE;
 
     // The connection:
-    private final long id;
+    private volatile long id;
     private final Connection connection;
-    private final long connectedAtMs;
+    private volatile long connectedAtMs;
     private final RequestState request;
     private final GatewayRole gateway = new GatewayRole();
     private final SlotFence fence = new SlotFence(this);
@@ -56,6 +56,7 @@ public final class Client implements Caller {
     private @Nullable BitSet writtenSlots;
     private boolean isAtReplicaPort; // set once, before the first request
     private volatile boolean isReplica;
+    private volatile boolean isPinned;
     private boolean isGone;
 
     public Client(long id, Connection connection, long connectedAtMs, Account account, boolean authenticated) {
@@ -160,6 +161,21 @@ public final class Client implements Caller {
 
     public long connectedAtMs() {
         return connectedAtMs;
+    }
+
+    void continueAs(long formerId, long formerConnectedAtMs) {
+        id = formerId;
+        connectedAtMs = formerConnectedAtMs;
+    }
+
+    /** Notes that this node keeps something for the client outside its session, such as a snapshot that it reads. */
+    public void pin() {
+        isPinned = true;
+    }
+
+    /** Whether the client can't go on at another node. */
+    public boolean isPinned() {
+        return isPinned || subscriptions.isMonitor();
     }
 
     public GatewayRole gateway() {

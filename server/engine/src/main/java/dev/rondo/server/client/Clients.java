@@ -19,11 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The clients connected to a node, by id. Thread-safe. */
 public final class Clients {
-    /** The clients of gateways have ids from here on. Smaller ids are unique only on their node. */
-    public static final long MIN_GATEWAY_ID = 1L << 40;
+    /** Ids from here on are unique among all nodes. Smaller ids are unique only on their node. */
+    public static final long MIN_GLOBAL_ID = 1L << 40;
 
-    /** A random start keeps the ids of all gateways apart. A double, as in JavaScript, can still hold them. */
-    private final long gatewayIdOffset;
+    /** A random start keeps the ids of all nodes apart. A double, as in JavaScript, can still hold them. */
+    private final long globalIdOffset;
 
     private final Map<Long, Client> byId = new ConcurrentHashMap<>();
     private final AtomicLong nextId = new AtomicLong(1);
@@ -35,7 +35,7 @@ public final class Clients {
 
     /** New clients are the user "default" of {@code users}. */
     public Clients(NodeRuntime runtime, Clock clock, Users users) {
-        this.gatewayIdOffset = runtime.random().nextLong(MIN_GATEWAY_ID, 1L << 52);
+        this.globalIdOffset = runtime.random().nextLong(MIN_GLOBAL_ID, 1L << 52);
         this.clock = clock;
         this.users = users;
         this.memory = new ClientMemory(clock);
@@ -50,8 +50,19 @@ public final class Clients {
         return add(nextId.getAndIncrement(), connection);
     }
 
-    public Client openedAtGateway(Connection connection) {
-        return add(gatewayIdOffset + nextId.getAndIncrement(), connection);
+    /** For a client whose id other nodes will see: that of a gateway, or one whose session can move. */
+    public Client openedWithGlobalId(Connection connection) {
+        return add(globalIdOffset + nextId.getAndIncrement(), connection);
+    }
+
+    /** Gives a new client the id and the age that it had on another node. Returns false if the id is in use. */
+    public boolean continueAs(Client client, long id, long connectedAtMs) {
+        if (byId.putIfAbsent(id, client) != null) {
+            return false;
+        }
+        byId.remove(client.id());
+        client.continueAs(id, connectedAtMs);
+        return true;
     }
 
     private Client add(long id, Connection connection) {
@@ -65,7 +76,7 @@ public final class Clients {
     }
 
     public void closed(Client client) {
-        byId.remove(client.id());
+        byId.remove(client.id(), client);
         memory.closed(client);
         wantingMoveNotices.remove(client);
     }
@@ -73,7 +84,7 @@ public final class Clients {
     /** Ends another client. It leaves this list at once, although its event loop closes the connection later. */
     public void kill(Client client) {
         client.connection().close();
-        byId.remove(client.id());
+        byId.remove(client.id(), client);
     }
 
     /**

@@ -70,6 +70,11 @@ public final class RequestState {
         unfinished = state;
     }
 
+    /** Whether a request that will run again has done a part of its work. */
+    public boolean hasBegun() {
+        return unfinished != null || keyspacePass != null && keyspacePass.hasChanges();
+    }
+
     /** The progress of the request if it is a single command on all keys; otherwise null. */
     public @Nullable KeyspacePass keyspacePass() {
         return keyspacePass;

@@ -147,7 +147,7 @@ public final class Config {
             live("repl-ping-replica-period", 10, integer(1, Integer.MAX_VALUE)).alias("repl-ping-slave-period"));
     /** Idle seconds before a client is disconnected; 0 = never. */
     public static final Directive<Integer> TIMEOUT = add(live("timeout", 0, integer(0, MOST)));
-    /** Maximum number of connections. */
+    /** Maximum number of connections at each port. Four more may come from loopback. */
     public static final Directive<Integer> MAX_CLIENTS = add(ofNode("maxclients", 10_000, integer(1, MOST)));
     /** Maximum bytes of one argument. */
     public static final Directive<Long> MAX_BULK_BYTES =
@@ -319,6 +319,8 @@ public final class Config {
     /** Milliseconds that a new client of a replicated server waits for a primary. */
     public static final Directive<Integer> PRIMARY_WAIT_TIMEOUT_MS =
             add(ofNode("primary-wait-timeout", 5000, integer(100, 600_000)));
+    /** The port at which a node of a replicated server answers for itself, as after RONDO LOCAL; 0 = none. */
+    public static final Directive<Integer> LOCAL_PORT = add(atStart("local-port", 0, integer(0, 65_535)));
     /** The port at which a node of a replicated server speaks Sentinel's protocol; 0 = none. */
     public static final Directive<Integer> SENTINEL_PORT = add(atStart("sentinel-port", 0, integer(0, 65_535)));
     /** The name by which clients of {@code sentinel-port} ask for the primary. */

@@ -1,5 +1,7 @@
 package dev.rondo.server.dispatch;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.command.Clock;
@@ -38,6 +40,7 @@ final class BlockedClient implements KeyWaiter, Blocked {
     private final Client client;
     private final Database database;
     private final KeyWait wait;
+    private final long beganAtNs;
     private final AtomicBoolean over = new AtomicBoolean();
     private final AtomicLong reminderAtMs = new AtomicLong(KeyWait.NEVER);
     private @Nullable Future<?> alarm; // confined to the client's event loop
@@ -49,6 +52,7 @@ final class BlockedClient implements KeyWaiter, Blocked {
         this.client = Client.of(late.caller());
         this.database = database;
         this.wait = wait;
+        this.beganAtNs = client.connection().runtime().nanoTime();
     }
 
     /** Serves the client's event loop. */
@@ -137,6 +141,17 @@ final class BlockedClient implements KeyWaiter, Blocked {
     @Override
     public boolean unblock(boolean withError) {
         return home.unblock(this, withError);
+    }
+
+    @Override
+    public byte @Nullable [][] withdraw() {
+        if (!claim()) {
+            return null;
+        }
+        client.connection().giveUpRequest();
+        long waitedMs =
+                TimeUnit.NANOSECONDS.toMillis(client.connection().runtime().nanoTime() - beganAtNs);
+        return requireNonNull(spec().blockTimeout()).shortened(wait.taker().repeatable(arguments()), waitedMs);
     }
 
     /** Removes the client from all queues. Called on the client's event loop, with no slot locked. */

@@ -192,7 +192,11 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
 
     @Override
     public Object opened(Connection connection) {
-        Client client = node.clients().opened(connection);
+        return serve(node.clients().opened(connection));
+    }
+
+    /** Makes this dispatcher serve a new client, and returns that client. */
+    public Client serve(Client client) {
         client.home(this);
         if (isAtReplicaPort) {
             client.atReplicaPort();
@@ -208,7 +212,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     public boolean abandon(Connection connection) {
         Blocked wait = Client.of(connection).blocking().current();
         if (wait == ExternalWait.PAUSE) {
-            return !node.pauseGate().isAsleep();
+            return !node.pauseGate().hidesRequests();
         }
         return wait instanceof BlockedClient blocked ? blocked.claim() : wait != null;
     }

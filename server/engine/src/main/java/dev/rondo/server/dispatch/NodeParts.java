@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.SlowReplyExecutor;
+import dev.rondo.server.client.TrackingStarter;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.metrics.Info;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param network counters of network traffic
  * @param outgoingTls how this node connects to other servers; returns null if it does so without TLS
  * @param broker pub/sub
+ * @param tracking starts client-side caching
  * @param timer runs delayed tasks
  * @param slowReplies writes long descriptions of the node
  * @param activeExpiry whether expired keys are removed in the background
@@ -39,6 +41,7 @@ public record NodeParts(
         NetworkStats network,
         Supplier<@Nullable ClientTls> outgoingTls,
         Broker broker,
+        TrackingStarter tracking,
         Timer timer,
         SlowReplyExecutor slowReplies,
         AtomicBoolean activeExpiry,

@@ -23,7 +23,9 @@ public final class PauseGate {
         /** Too many writes of a replicated server are not committed. */
         BACKLOG,
         /** The AOF is too far behind. */
-        DISK
+        DISK,
+        /** A new primary waits for the subscribers of the old one. */
+        SWITCH
     }
 
     private record Pause(Mode mode, long untilMs) {}
@@ -81,9 +83,18 @@ public final class PauseGate {
         return mode == Mode.NONE;
     }
 
-    /** Whether the server behaves as if it slept, so that it has not read the requests that are held back. */
-    synchronized boolean isAsleep() {
-        return pauses.containsKey(Cause.DEBUG_SLEEP);
+    /** Whether the server behaves as if it had not read the requests that are held back. */
+    synchronized boolean hidesRequests() {
+        return has(Cause.DEBUG_SLEEP) || has(Cause.SWITCH);
+    }
+
+    public synchronized boolean has(Cause cause) {
+        return pauses.containsKey(cause);
+    }
+
+    /** Sends the requests that are held back through all gates again. */
+    public void retryAll() {
+        waiting.release();
     }
 
     /** Keeps {@code retry} until the pause is over; it must only schedule work. Returns false if no pause applies. */

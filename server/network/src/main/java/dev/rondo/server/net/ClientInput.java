@@ -7,7 +7,6 @@ import dev.rondo.server.resp.RequestDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -273,15 +272,24 @@ final class ClientInput {
         connection.closeAfterReply();
     }
 
-    /** Removes and returns the bytes that were read behind the suspended request. */
-    List<byte[]> takeRest() {
-        List<byte[]> rest = new ArrayList<>();
-        rest.add(leftover);
+    /** Moves all input that has not gone to the handler, and the beginning of a request, to {@code rest}. */
+    void takeRest(ReplyWriter rest) {
+        decoder.takeIncomplete(rest);
+        rest.raw(leftover);
         leftover = NOTHING;
         while (!waiting.isEmpty()) {
-            rest.add(waiting.takeBehind(NOTHING));
+            rest.raw(waiting.takeBehind(NOTHING));
         }
-        return rest;
+    }
+
+    /** Whether the beginning of a request was dropped for lack of memory. */
+    boolean isSkipping() {
+        return decoder.isSkipping();
+    }
+
+    /** Adds input that {@link #processWaiting} goes on with. */
+    void preload(List<byte[]> earlier) {
+        earlier.forEach(bytes -> waiting.add(bytes, bytes.length));
     }
 
     /** Drops all input. Must be called when the connection has ended. */

@@ -1,7 +1,10 @@
 package dev.rondo.server.net;
 
-import dev.rondo.runtime.Guard;
+import dev.rondo.server.net.multiplex.Handlers;
+import dev.rondo.server.net.multiplex.StreamChannel;
+import dev.rondo.server.resp.BufferReservation;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -10,7 +13,6 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.ChannelOutputShutdownEvent;
-import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
@@ -18,203 +20,182 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Copies bytes between a client and a link to another node, without looking at them.
+ * Has the socket of a client that no {@link Connection} of this node serves. It either waits, or copies bytes between
+ * the client and a stream to another node, without looking at them.
  *
  * <ul>
  *   <li>It reads from one side only while the other side takes bytes. So it holds little memory, and the other node
  *       notices a slow client.
- *   <li>The end of the client's input goes on as a half-close of the link.
- *   <li>When the link ends, the client gets all that has arrived, and then its connection closes.
+ *   <li>The end of the client's input goes on to the stream.
+ *   <li>If the other node {@linkplain InputEcho hands the client back}, the pipe waits again.
+ *   <li>If the stream closes, the client gets all that has arrived, and then its connection closes.
  * </ul>
  *
- * <p>Both channels belong to one event loop. Any thread may call {@link #drain}, {@link #finish} and
- * {@link #whenClosed}.
+ * <p>Confined to the event loop of the client. Any thread may call {@link #drain} and {@link #whenClosed}.
  */
 public final class ClientPipe {
-    private static final Logger log = LoggerFactory.getLogger(ClientPipe.class);
-
-    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(64 * 1024, 128 * 1024);
-    private static final long HELD_OUTPUT_POLL_MS = 10;
-
-    /** After {@link #finish}, a node that is silent for this time is taken for lost. */
-    private static final long SILENCE_MS = 1000;
-
-    /** The time for a client to take the rest of the output, after the link has ended. */
-    private static final long LAST_OUTPUT_MS = 30_000;
-
-    private enum Input {
-        OPEN,
-        /** Further input is dropped. Earlier input is still sent. */
-        ENDED,
-        END_SENT
-    }
+    private static final WriteBufferWaterMark WATER_MARK = new WriteBufferWaterMark(32 * 1024, 64 * 1024);
 
     private final Channel client;
-    private final Channel link;
-    private final BooleanSupplier isNodeStopping;
-    private final Deque<ByteBuf> unsent = new ArrayDeque<>(1);
-    private Input input = Input.OPEN;
-    private boolean hasProgress; // since the last check for silence
+    private final Listener listener;
+    private final BufferReservation reservation; // for input that was read before, or handed back
+    private final Deque<ByteBuf> unsent = new ArrayDeque<>(1); // on the heap
+    private final ChannelFutureListener whenSocketCloses = closed -> end();
+    private Runnable whenEnded = () -> {};
+    private boolean hasInputEnded; // further input is dropped
+    private @Nullable StreamSide relay; // null while the pipe waits
 
-    ClientPipe(Channel client, Channel link, BooleanSupplier isNodeStopping) {
+    ClientPipe(Channel client, Listener listener) {
         this.client = client;
-        this.link = link;
-        this.isNodeStopping = isNodeStopping;
+        this.listener = listener;
+        this.reservation = listener.newReservation(client);
     }
 
-    /**
-     * Opens a link, and turns a connection into a pipe to it. Must be called on the connection's event loop, and the
-     * result completes there. After a failure nothing was sent, and the connection is unchanged.
-     *
-     * @param request the suspended request of the connection; the link gets it first
-     * @param isWanted asked right before the connection changes
-     */
-    public static CompletableFuture<ClientPipe> open(
-            Connection connection, ChannelOpener node, byte[][] request, BooleanSupplier isWanted) {
-        CompletableFuture<ClientPipe> result = new CompletableFuture<>();
-        Future<Channel> opening = node.open(connection.eventLoop());
-        opening.addListener(done -> {
-            if (done.isSuccess()) {
-                connection.execute(() -> takeOver(connection, opening.getNow(), request, isWanted, result));
-            } else {
-                result.completeExceptionally(done.cause());
-            }
-        });
-        return result;
+    /** Makes the pipe known to the listener, until it ends. */
+    void register() {
+        listener.opened(this);
+        client.closeFuture().addListener(whenSocketCloses);
     }
 
-    private static void takeOver(
-            Connection connection,
-            Channel link,
-            byte[][] request,
-            BooleanSupplier isWanted,
-            CompletableFuture<ClientPipe> result) {
-        if (!link.isActive()) {
-            result.completeExceptionally(new IOException("it has closed the connection"));
-        } else if (!connection.isServed() || !connection.isSocketOpen() || !isWanted.getAsBoolean()) {
-            link.close();
-            result.cancel(false);
-        } else if (connection.hasHeldOutput()) { // the replies to earlier requests come first
-            Runnable again = () -> takeOver(connection, link, request, isWanted, result);
-            connection.loop().schedule(() -> connection.execute(again), HELD_OUTPUT_POLL_MS, TimeUnit.MILLISECONDS);
-        } else {
-            try {
-                result.complete(connection.detach(link, request));
-            } catch (RuntimeException | Error e) {
-                link.close();
-                result.completeExceptionally(e);
-                throw e;
-            }
-        }
-    }
-
-    /** Begins with the input that was read before. {@code isAll} says that no further input follows. */
+    /** Begins to wait, with the input that was read before. {@code isAll} says that no further input follows. */
     void start(List<byte[]> earlier, boolean isAll) {
+        earlier.stream().filter(bytes -> bytes.length > 0).forEach(bytes -> unsent.add(Unpooled.wrappedBuffer(bytes)));
+        hasInputEnded = isAll;
         client.config().setWriteBufferWaterMark(WATER_MARK);
-        link.config().setWriteBufferWaterMark(WATER_MARK);
-        link.config().setAutoClose(false); // after a failed write, replies can still be read
         client.pipeline().addLast(new ClientSide());
-        link.pipeline().addLast(new LinkSide());
-        earlier.forEach(bytes -> unsent.add(Unpooled.wrappedBuffer(bytes)));
-        if (isAll) {
-            endInput();
-        }
+        reservation.resize(unsent.stream().mapToLong(ByteBuf::readableBytes).sum()); // without room, it is there anyway
         send();
     }
 
-    /** Writes input as far as the link takes it. A large first request takes little direct memory that way. */
+    /** Whether the client has closed its side, or this node takes no more input from it. */
+    public boolean hasInputEnded() {
+        return hasInputEnded;
+    }
+
+    public boolean isOpen() {
+        return client.isActive();
+    }
+
+    /** Sets an action for the end of the pipe: when the socket has closed, or after {@link #serveHere}. */
+    public void whenEnded(Runnable action) {
+        whenEnded = action;
+    }
+
+    private void end() {
+        listener.closed(this);
+        dropInput();
+        if (relay != null) {
+            relay.stream.close();
+        }
+        whenEnded.run();
+    }
+
+    // ---- the ways out of the wait ----
+
+    /**
+     * Opens a stream, and begins to copy.
+     *
+     * @param link an open link of the client's event loop
+     * @param whenHandedBack gets the note of the other node; the pipe waits again then
+     */
+    public void relay(RelayLink link, byte[] header, Consumer<byte[]> whenHandedBack) {
+        StreamChannel stream = link.open(header);
+        relay = new StreamSide(stream, whenHandedBack);
+        stream.config().setWriteBufferWaterMark(WATER_MARK);
+        stream.pipeline().addLast(relay);
+        send();
+    }
+
+    /** Gives the client to a new connection of the main port. No request runs during this call. */
+    public Connection serveHere() {
+        List<byte[]> input = unsent.stream().map(ByteBufUtil::getBytes).toList();
+        client.pipeline().remove(ClientSide.class);
+        client.closeFuture().removeListener(whenSocketCloses);
+        Connection connection = listener.acceptAgain(client);
+        connection.preload(input, hasInputEnded);
+        end(); // last, so that a stop finds either the pipe or the connection
+        return connection;
+    }
+
+    /** Closes the socket when the client has taken its replies. */
+    public void close() {
+        dropInput();
+        if (client.isActive()) {
+            updateReading();
+            client.pipeline().addFirst(new LingeringClose(listener::isFinishing));
+            client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+            Runnable close = client::close;
+            Future<?> timeout = client.eventLoop().schedule(close, Handoff.LAST_REPLIES_MS, TimeUnit.MILLISECONDS);
+            whenClosed(() -> timeout.cancel(false));
+        }
+    }
+
+    // ---- copying ----
+
+    /** Writes input as far as the stream takes it. */
     private void send() {
-        while (!unsent.isEmpty() && link.isWritable()) {
-            ByteBuf first = unsent.element();
-            ByteBuf chunk = first.readableBytes() > HeldOutput.CHUNK_BYTES
-                    ? first.readRetainedSlice(HeldOutput.CHUNK_BYTES)
-                    : unsent.remove();
-            link.write(chunk).addListener(written -> {
-                if (!written.isSuccess()) { // later bytes must never follow a gap
-                    dropInput();
-                    client.eventLoop().execute(this::send);
+        StreamSide side = relay;
+        if (side != null && !side.takesBack && side.stream.isActive()) {
+            while (!unsent.isEmpty() && side.stream.isWritable()) {
+                ByteBuf first = unsent.element();
+                side.stream.write(
+                        first.readableBytes() > HeldOutput.CHUNK_BYTES
+                                ? first.readRetainedSlice(HeldOutput.CHUNK_BYTES)
+                                : unsent.remove(),
+                        side.stream.voidPromise());
+            }
+            if (unsent.isEmpty()) {
+                reservation.resize(0);
+                if (hasInputEnded) {
+                    side.sendEnd();
                 }
-            });
+            }
+            side.stream.flush();
         }
-        if (input == Input.ENDED && unsent.isEmpty()) {
-            input = Input.END_SENT;
-            link.write(Unpooled.EMPTY_BUFFER).addListener(sent -> ((DuplexChannel) link).shutdownOutput());
-        }
-        link.flush();
         updateReading();
     }
 
     private void updateReading() {
-        client.config().setAutoRead(input != Input.OPEN || unsent.isEmpty() && link.isWritable());
-        link.config().setAutoRead(client.isWritable());
-    }
-
-    private void endInput() {
-        if (input == Input.OPEN) {
-            input = Input.ENDED;
+        StreamSide side = relay;
+        client.config().setAutoRead(hasInputEnded || unsent.isEmpty() && (side == null || side.stream.isWritable()));
+        if (side != null) {
+            side.stream.config().setAutoRead(client.isWritable() || side.takesBack);
         }
     }
 
     private void dropInput() {
-        endInput();
-        unsent.forEach(ByteBuf::release);
+        hasInputEnded = true;
         unsent.clear();
+        reservation.resize(0);
     }
 
-    /** Passes on no further input. The pipe closes when the other node has answered the rest. */
+    /** Takes no further input. The pipe closes when the rest is answered. */
     void drain() {
         client.eventLoop().execute(() -> {
-            endInput();
-            send();
+            if (!hasInputEnded) {
+                hasInputEnded = true;
+                send();
+            }
         });
     }
 
-    /** Like {@link #drain}, for a node that may be lost. The pipe also closes if that node stays silent. */
-    public void finish() {
-        drain();
-        client.eventLoop().execute(this::closeWhenSilent);
-    }
-
-    private void closeWhenSilent() {
-        hasProgress = false;
-        Runnable check = () -> {
-            if (link.isOpen() && (hasProgress || !client.isWritable())) {
-                closeWhenSilent();
-            } else {
-                link.close();
-            }
-        };
-        client.eventLoop().schedule(check, SILENCE_MS, TimeUnit.MILLISECONDS);
-    }
-
     /** Runs an action on the event loop when the client's socket has closed. */
-    public void whenClosed(Runnable action) {
+    void whenClosed(Runnable action) {
         client.closeFuture().addListener(closed -> action.run());
-    }
-
-    private static void fail(ChannelHandlerContext context, Throwable cause) {
-        context.close();
-        if (cause instanceof Exception) {
-            log.debug("Relayed connection {} failed: {}", context.channel(), cause.toString());
-        } else {
-            Guard.tell(log, "Closing a relayed connection after an unexpected error", cause);
-        }
     }
 
     private final class ClientSide extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
-            if (input == Input.OPEN) {
-                unsent.add((ByteBuf) bytes);
-            } else {
+            if (hasInputEnded) {
                 ReferenceCountUtil.release(bytes);
+            } else {
+                unsent.add(Handlers.toHeap((ByteBuf) bytes));
             }
         }
 
@@ -225,14 +206,13 @@ public final class ClientPipe {
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            hasProgress = true;
             updateReading();
         }
 
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
-                endInput();
+                hasInputEnded = true;
                 send();
             } else if (event instanceof ChannelOutputShutdownEvent) {
                 context.close();
@@ -240,21 +220,49 @@ public final class ClientPipe {
         }
 
         @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            link.close();
-        }
-
-        @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            fail(context, cause);
+            dropInput(); // later bytes must never follow a gap
+            Handlers.fail(context, cause);
         }
     }
 
-    private final class LinkSide extends ChannelInboundHandlerAdapter {
+    private final class StreamSide extends ChannelInboundHandlerAdapter {
+        final StreamChannel stream;
+        private final Consumer<byte[]> whenHandedBack;
+        private final Deque<ByteBuf> returned = new ArrayDeque<>(0);
+        boolean takesBack; // the stream returns the input that has not run
+        private boolean isEndSent;
+        private long returnedBytes;
+        private byte[] note = {};
+
+        StreamSide(StreamChannel stream, Consumer<byte[]> whenHandedBack) {
+            this.stream = stream;
+            this.whenHandedBack = whenHandedBack;
+        }
+
+        void sendEnd() {
+            if (!isEndSent) {
+                isEndSent = true;
+                stream.writeAndFlush(StreamChannel.Signal.END);
+            }
+        }
+
         @Override
-        public void channelRead(ChannelHandlerContext context, Object bytes) {
-            hasProgress = true;
-            client.write(bytes).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        public void channelRead(ChannelHandlerContext context, Object message) throws IOException {
+            ByteBuf bytes = (ByteBuf) message;
+            if (takesBack) {
+                returnedBytes += bytes.readableBytes();
+                returned.add(Handlers.toHeap(bytes));
+                if (returnedBytes > Handoff.MAX_BYTES || !reservation.resize(returnedBytes)) {
+                    throw new IOException("there is no room for " + returnedBytes + " bytes of requests");
+                }
+                return;
+            }
+            try {
+                client.write(client.alloc().ioBuffer(bytes.readableBytes()).writeBytes(bytes), client.voidPromise());
+            } finally {
+                bytes.release();
+            }
         }
 
         @Override
@@ -264,27 +272,50 @@ public final class ClientPipe {
 
         @Override
         public void channelWritabilityChanged(ChannelHandlerContext context) {
-            if (link.isWritable()) { // deferred, since this call may come from a flush
-                context.executor().execute(ClientPipe.this::send);
+            if (stream.isWritable()) { // deferred, since this call may come from a flush
+                context.executor().execute(() -> {
+                    if (relay == this) {
+                        send();
+                    }
+                });
+            }
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event == StreamChannel.Signal.MARK) {
+                takesBack = true;
+                stream.pipeline().addFirst(new Preamble(listener.newReservation(client), bytes -> note = bytes));
+                sendEnd();
+                updateReading();
+            } else if (event instanceof ChannelInputShutdownEvent && takesBack) {
+                returned.descendingIterator().forEachRemaining(unsent::addFirst);
+                relay = null;
+                stream.close();
+                updateReading();
+                handedBack();
+            }
+        }
+
+        private void handedBack() {
+            try {
+                whenHandedBack.accept(note);
+            } catch (RuntimeException | Error e) {
+                client.close();
+                throw e;
             }
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            dropInput();
-            if (client.isActive()) {
-                updateReading();
-                client.pipeline().addFirst(new LingeringClose(isNodeStopping));
-                client.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
-                Runnable close = client::close;
-                Future<?> timeout = client.eventLoop().schedule(close, LAST_OUTPUT_MS, TimeUnit.MILLISECONDS);
-                whenClosed(() -> timeout.cancel(false));
+            if (relay == this) {
+                close();
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            fail(context, cause);
+            Handlers.fail(context, cause);
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.rondo.server.net;
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.command.RenamedCommands;
+import dev.rondo.server.net.multiplex.StreamChannel;
 import dev.rondo.server.resp.BufferReservation;
 import dev.rondo.server.resp.ReplyWriter;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,6 @@ import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,14 +50,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /** At the limit of waiting input, a client is disconnected after this time without reading. */
     private static final long STANDSTILL_MS = 5000;
 
-    private static final long IDLE_POLL_MS = 20;
     private static final long UNTIL_SENT = Long.MAX_VALUE;
 
     private enum Phase {
         CONNECTED,
         /** The socket has closed, but the requests that were read still run. */
         ORPHANED,
-        /** The socket has closed, or belongs to a {@link ClientPipe} now. */
+        /** The socket has closed, or the client was {@linkplain Handoff handed off}. */
         ENDED
     }
 
@@ -74,15 +73,15 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private volatile long suspendedBytes;
     private boolean isBlocked; // it is suspended, and nothing says that this will end
     private boolean awaitsStop; // it is suspended, and gets no reply
-    private boolean isStreaming; // it is suspended for as long as the client takes to read
+    private boolean isInBackground; // it is suspended by a request that changes nothing any more
     private boolean pushesWait;
+    private boolean returnsToOrigin; // it will be handed back to the node that relays it
     private @Nullable Runnable atEndOfPipeline;
     private long holdsOfPipeline; // so many holds must be released before that; UNTIL_SENT during a batch
     private volatile @Nullable Runnable whenGone; // cancels what the suspended request waits for
     private volatile boolean closing;
     private volatile boolean isAborted; // this node closes it, and does not wait for its requests
     private volatile Phase phase = Phase.CONNECTED;
-    private @Nullable Runnable whenAnswered;
     private @Nullable Origin origin;
     private boolean usesTls;
     private RenamedCommands renamed = RenamedCommands.NONE;
@@ -200,7 +199,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Bytes of received requests that have no reply yet. A batch counts in full until all of it is answered. */
     public long pendingInputBytes() {
-        return input.pendingBytes();
+        return input.pendingBytes() + (context.channel() instanceof StreamChannel stream ? stream.unreadBytes() : 0);
     }
 
     /**
@@ -469,10 +468,13 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         awaitsStop = true;
     }
 
-    /** Like {@link #suspend()}, for a reply that is pushed at the pace of the client. */
-    public void suspendWhileStreaming() {
+    /**
+     * Like {@link #suspend()}, for a request that changes nothing any more and can take long. An example is a reply
+     * that is pushed at the pace of the client.
+     */
+    public void suspendInBackground() {
         suspend();
-        isStreaming = true;
+        isInBackground = true;
     }
 
     /** Holds back messages that are pushed from now on, until the suspended request has its reply. */
@@ -510,7 +512,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     private void endSuspension() {
         suspended = false;
         isBlocked = false;
-        isStreaming = false;
+        isInBackground = false;
         whenGone = null;
     }
 
@@ -613,7 +615,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         activity.note();
     }
 
-    private void sendPushes() {
+    void sendPushes() {
         if (pushesWait) {
             return;
         }
@@ -686,57 +688,80 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     /**
      * Answers the requests that were read and then closes, as if the client had {@linkplain #endHalfClosed closed its
      * side}. Later requests do not run. Any thread may call it.
-     *
-     * @return completes when the socket has taken the last reply, or has closed
      */
-    public CompletableFuture<Void> finish() {
-        CompletableFuture<Void> answered = new CompletableFuture<>();
+    public void finish() {
         execute(() -> {
-            whenAnswered = () -> answered.complete(null);
-            whenClosed(whenAnswered);
-            input.cutOff();
-            continueReading();
-        });
-        return answered;
-    }
-
-    /** After a delay, runs an action as soon as no request runs or waits for its commit. Replies may be unread. */
-    public void whenIdle(long delayMs, Runnable action) {
-        Runnable check = () -> {
-            if (suspended && !isStreaming && !closing || output.awaitsCommit()) {
-                whenIdle(IDLE_POLL_MS, action);
-            } else {
-                action.run();
+            if (!returnsToOrigin) {
+                input.cutOff();
+                continueReading();
             }
-        };
-        loop().schedule(check, delayMs, TimeUnit.MILLISECONDS);
+        });
     }
 
-    /** Whether {@link #finish} has taken effect. Event loop only. */
-    public boolean isFinishing() {
-        return input.isCutOff();
+    /** Whether a request is suspended, and may still change something. Event loop only. */
+    public boolean runsRequest() {
+        return suspended && !isInBackground && !awaitsStop && !closing;
+    }
+
+    /** Whether a reply waits for its commit, and not only for the client. Event loop only. */
+    public boolean awaitsCommit() {
+        return output.awaitsCommit();
+    }
+
+    // ---- for a handoff ----
+
+    /** A relayed client then needs all its input, and leaves by itself. So {@link #finish} does nothing. */
+    void beginHandoff() {
+        returnsToOrigin = origin != null;
     }
 
     boolean hasHeldOutput() {
         return output.hasHeld();
     }
 
+    /** Whether no further input will be processed. */
+    boolean hasInputEnded() {
+        return input.hasEnded() || input.isCutOff();
+    }
+
+    /** Whether {@link #detach} would return the input without a gap. A relay does not know what was cut off here. */
+    boolean canGiveInput() {
+        return !input.isSkipping() && !(input.isCutOff() && origin != null);
+    }
+
     /**
-     * Gives the socket to a pipe. For the handler, the connection ends. No output may be held.
+     * Ends the connection for the handler, and leaves the channel open. No output may be held.
      *
-     * @param request the suspended request, which the pipe sends first
+     * @param request the suspended request, which has not run; null if there is none
+     * @return that request and all later input, as the client has sent it
      */
-    ClientPipe detach(Channel link, byte[][] request) {
+    List<byte[]> detach(byte @Nullable [][] request) {
         ReplyWriter unanswered = ReplyWriter.referring(SMALL_REQUEST_BYTES);
-        unanswered.bulks(renamed.asSent(request));
-        input.takeRest().forEach(unanswered::raw);
+        if (request != null) {
+            unanswered.bulks(renamed.asSent(request));
+        }
+        input.takeRest(unanswered);
         output.flush();
-        ClientPipe pipe = new ClientPipe(context.channel(), link, listener::isFinishing);
-        listener.opened(pipe); // first, so that a stop finds either the connection or the pipe
         end();
         context.pipeline().remove(this);
-        pipe.start(unanswered.pieces(), input.hasEnded() || input.isCutOff() || listener.isFinishing());
-        return pipe;
+        return unanswered.pieces();
+    }
+
+    /** Processes input that was read before this connection began. {@code isAll} says that no more may follow. */
+    void preload(List<byte[]> earlier, boolean isAll) {
+        input.preload(earlier);
+        if (isAll) {
+            input.cutOff();
+        }
+        execute(this::continueReading);
+    }
+
+    Listener listener() {
+        return listener;
+    }
+
+    Channel channel() {
+        return context.channel();
     }
 
     EventLoop eventLoop() {
@@ -817,9 +842,6 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             execute(this::continueReading);
         } else if (event instanceof ChannelOutputShutdownEvent) {
             ctx.close(); // a write has failed, or the close lingers: nothing more can be sent
-            if (whenAnswered != null) {
-                whenAnswered.run();
-            }
         }
     }
 

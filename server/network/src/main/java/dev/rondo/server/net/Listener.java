@@ -4,6 +4,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.ThreadOptions;
 import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.net.tls.ServerTls;
+import dev.rondo.server.resp.BufferReservation;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
@@ -28,9 +29,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -71,11 +71,13 @@ public final class Listener implements AutoCloseable {
     /** A port, and the objects that the connections to it share on each event loop. */
     private static final class Service {
         final int port;
+        final PortLimits.Port clients;
         private final Supplier<RequestHandler> handlers;
         private final Map<EventLoop, EventLoopContext> workers = new ConcurrentHashMap<>();
 
-        Service(int port, Supplier<RequestHandler> handlers) {
+        Service(int port, boolean isMain, Supplier<RequestHandler> handlers) {
             this.port = port;
+            this.clients = new PortLimits.Port(isMain);
             this.handlers = handlers;
         }
 
@@ -95,9 +97,9 @@ public final class Listener implements AutoCloseable {
     private final List<Channel> channels = new ArrayList<>();
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
     private final Set<ClientPipe> pipes = ConcurrentHashMap.newKeySet();
+    private final Set<RelayLink> links = ConcurrentHashMap.newKeySet();
     private final List<Service> services = new ArrayList<>();
-    /** Number of admitted channels. It is separate since a channel joins {@link #connections} only a moment later. */
-    private final AtomicInteger admitted = new AtomicInteger();
+    private final PortLimits limits = new PortLimits();
 
     private @Nullable TlsAcceptor tlsEntrance; // set before the first connection
     private @Nullable UnixSocket unixSocket;
@@ -113,7 +115,7 @@ public final class Listener implements AutoCloseable {
         this.runtime = sockets.runtime();
         this.warnings = new ClientWarnings(runtime);
         this.settings = settings;
-        this.services.add(new Service(settings.port(), handlers));
+        this.services.add(new Service(settings.port(), true, handlers));
         this.stats = stats;
         this.loops = sockets.newLoops(ThreadOptions.keepingJvm("client"), settings.eventLoops(), io -> {
             MeteredIoHandler meter = new MeteredIoHandler(runtime, io);
@@ -124,10 +126,10 @@ public final class Listener implements AutoCloseable {
 
     /**
      * Adds a port whose requests are answered by other handlers. It uses TLS if there is no {@linkplain #listenWithTls
-     * port without TLS}. All other settings and limits are common. Must be called before {@link #bind}.
+     * port without TLS}. It has a limit of clients of its own. Must be called before {@link #bind}.
      */
     public void alsoOn(int port, Supplier<RequestHandler> handlers) {
-        services.add(new Service(port, handlers));
+        services.add(new Service(port, false, handlers));
     }
 
     /**
@@ -233,16 +235,6 @@ public final class Listener implements AutoCloseable {
      */
     public void acceptFromNode(Channel channel) {
         channel.attr(Connection.FROM_NODE).set(true);
-        acceptActive(channel);
-    }
-
-    /** Like {@link #acceptFromNode}, for a client that the other node relays. It has only the rights of a client. */
-    public void acceptRelayed(Channel channel, Origin origin) {
-        channel.attr(Addresses.ORIGIN).set(origin);
-        acceptActive(channel);
-    }
-
-    private void acceptActive(Channel channel) {
         configure(channel.config());
         channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false); // until a Connection handles it
         // The node speaks first. An earlier refusal could get lost in the end of its handshake.
@@ -268,6 +260,35 @@ public final class Listener implements AutoCloseable {
         });
     }
 
+    /** Serves a client that another node relays. Returns null if it was refused. */
+    @Nullable Connection acceptRelayed(Channel stream, Origin origin, boolean wasAdmitted) {
+        stream.attr(Addresses.ORIGIN).set(origin);
+        stream.config().setWriteBufferWaterMark(WATER_MARK);
+        Service main = services.get(0);
+        if (!isServing) {
+            reject(stream, NOT_SERVING);
+        } else if (admit(stream, main, wasAdmitted ? Integer.MAX_VALUE : settings.maxClients())) {
+            letIn(stream, main);
+        } else {
+            reject(stream, TOO_MANY);
+        }
+        Connection connection = stream.pipeline().get(Connection.class);
+        return connection == null ? null : activate(stream, connection);
+    }
+
+    /** Serves a client of the main port that was admitted before. */
+    Connection acceptAgain(Channel socket) {
+        socket.config().setWriteBufferWaterMark(WATER_MARK);
+        Connection connection = new Connection(services.get(0).workerOf(socket.eventLoop()), this);
+        socket.pipeline().addLast(connection);
+        return activate(socket, connection);
+    }
+
+    private static Connection activate(Channel channel, Connection connection) {
+        connection.channelActive(channel.pipeline().context(connection));
+        return connection;
+    }
+
     /** Whether all ports for clients use TLS. */
     boolean isTlsOnly() {
         return tlsEntrance != null && services.get(0).port == 0;
@@ -278,7 +299,7 @@ public final class Listener implements AutoCloseable {
     }
 
     private void accept(Channel channel, Service service) {
-        if (admit(channel)) {
+        if (admit(channel, service, settings.maxClients())) {
             letIn(channel, service);
         } else {
             reject(channel, TOO_MANY);
@@ -287,7 +308,7 @@ public final class Listener implements AutoCloseable {
 
     /** The client of a rejected connection does not learn the reason, because it expects a handshake first. */
     private void acceptWithTls(Channel channel, Service service, TlsAcceptor entrance) {
-        if (admit(channel)) {
+        if (admit(channel, service, settings.maxClients())) {
             entrance.shakeHands(channel, secured -> letIn(secured, service));
         } else {
             stats.connectionsRejected.increment();
@@ -295,20 +316,28 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /** Whether the next client would be refused, because there are too many. */
+    /** Sets how many sockets all ports together may have. */
+    public void limitSockets(int most) {
+        limits.maxSockets(most);
+    }
+
+    /** Whether the main port would refuse the next client from another machine, because there are too many. */
     public boolean isFull() {
-        return admitted.get() >= settings.maxClients();
+        return limits.isFull(services.get(0).clients, settings.maxClients());
     }
 
     /** Counts the connection until it is closed. Returns false if there are too many. */
-    private boolean admit(Channel channel) {
+    private boolean admit(Channel channel, Service service, int maxClients) {
         stats.connectionsReceived.increment();
-        if (admitted.incrementAndGet() > settings.maxClients()) {
-            admitted.decrementAndGet();
+        boolean hasSocket = !channel.hasAttr(Addresses.ORIGIN);
+        boolean isLoopback = !channel.hasAttr(Connection.FROM_NODE) && Addresses.isFromThisHost(channel);
+        if (!limits.tryAdmit(service.clients, maxClients, hasSocket, isLoopback)) {
             return false;
         }
-        channel.closeFuture().addListener(closed -> admitted.decrementAndGet());
-        keepAlive(channel.config(), settings.keepAliveSeconds());
+        channel.closeFuture().addListener(closed -> limits.release(service.clients, hasSocket));
+        if (hasSocket) {
+            keepAlive(channel.config(), settings.keepAliveSeconds());
+        }
         return true;
     }
 
@@ -361,8 +390,8 @@ public final class Listener implements AutoCloseable {
     }
 
     /** The event loops as executors. */
-    public List<Executor> executors() {
-        List<Executor> executors = new ArrayList<>();
+    public List<ScheduledExecutorService> executors() {
+        List<ScheduledExecutorService> executors = new ArrayList<>();
         loops.forEach(executors::add);
         return executors;
     }
@@ -370,16 +399,30 @@ public final class Listener implements AutoCloseable {
     void opened(Connection connection) {
         connections.add(connection);
         if (isFinishing) { // it was accepted before, and finish may not have seen it
-            connection.close();
+            connection.finish();
         }
     }
 
     void opened(ClientPipe pipe) {
         pipes.add(pipe);
-        pipe.whenClosed(() -> pipes.remove(pipe));
     }
 
-    /** The number of clients that this node relays to another one. */
+    void closed(ClientPipe pipe) {
+        pipes.remove(pipe);
+    }
+
+    void opened(RelayLink link) {
+        links.add(link);
+        link.whenClosed(() -> links.remove(link));
+    }
+
+    /** Creates an empty reservation, on the event loop of a channel. */
+    BufferReservation newReservation(Channel channel) {
+        return new BufferReservation(
+                services.get(0).workerOf(channel.eventLoop()).handler.budget());
+    }
+
+    /** The number of clients that this node relays to another one, or that wait for that. */
     public int relayedClients() {
         return pipes.size();
     }
@@ -389,7 +432,8 @@ public final class Listener implements AutoCloseable {
         return isServing;
     }
 
-    boolean isFinishing() {
+    /** Whether {@link #finish} was called. */
+    public boolean isFinishing() {
         return isFinishing;
     }
 
@@ -423,7 +467,8 @@ public final class Listener implements AutoCloseable {
         isFinishing = true;
         List<Connection> open = List.copyOf(connections);
         List<ClientPipe> relayed = List.copyOf(pipes);
-        CountDownLatch closed = new CountDownLatch(open.size() + relayed.size());
+        List<RelayLink> called = List.copyOf(links);
+        CountDownLatch closed = new CountDownLatch(open.size() + relayed.size() + called.size());
         for (Connection connection : open) {
             connection.whenClosed(closed::countDown);
             connection.finish();
@@ -432,9 +477,15 @@ public final class Listener implements AutoCloseable {
             pipe.whenClosed(closed::countDown);
             pipe.drain();
         }
+        for (RelayLink link : called) {
+            link.whenClosed(closed::countDown);
+            link.finish();
+        }
         try {
             if (!runtime.await(closed::await, TimeUnit.MILLISECONDS.toNanos(timeoutMs))) {
-                log.warn("{} clients are cut off and may lack replies to requests that have run", closed.getCount());
+                log.warn(
+                        "{} connections are cut off, and may lack replies to requests that have run",
+                        closed.getCount());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

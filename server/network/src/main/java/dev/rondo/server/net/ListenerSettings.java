@@ -8,7 +8,7 @@ import java.util.List;
  * @param bindAddresses the local addresses to listen on
  * @param port the TCP port; 0 = any free one, or none if there is a port with TLS or a Unix socket
  * @param backlog the length of the kernel's accept queue
- * @param maxClients the maximum number of connections; further ones are refused with an error
+ * @param maxClients the maximum number of connections of each port; further ones are refused with an error
  * @param eventLoops the number of threads that serve connections
  * @param maxBulkBytes the maximum size of an argument (proto-max-bulk-len)
  * @param maxQueryBytes the maximum size of a request (client-query-buffer-limit)

@@ -19,7 +19,7 @@ public enum Purpose {
 
     /** The cluster's users, settings, functions and scripts. */
     STATE(6),
-    /** The bytes of one client. The transport only opens it; see {@link Transport#relayTo}. */
+    /** The streams of relayed clients. The transport only opens it; see {@link RelayLinks}. */
     RELAY(7),
     /** The numbers of subscribers, for gateways. */
     SUBSCRIBERS(8);

@@ -9,13 +9,11 @@ import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Waits;
 import dev.rondo.server.net.ChannelOpener;
-import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.transport.Acceptor.Accept;
 import dev.rondo.server.transport.Acceptor.Decision;
 import dev.rondo.server.transport.Acceptor.Refuse;
 import dev.rondo.server.transport.proto.TransportProtos.ConnectRequest;
-import dev.rondo.server.transport.proto.TransportProtos.RelayHeader;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -43,7 +41,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -66,7 +63,10 @@ public final class Transport implements AutoCloseable {
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final int PROCESSORS_PER_DATA_LOOP = 4;
 
-    private record ChannelTaker(EventLoopGroup loops, BiFunction<Identity, ConnectRequest, Decision> policy) {}
+    private record ChannelTaker(
+            EventLoopGroup loops,
+            Function<Identity, @Nullable String> refusals,
+            BiConsumer<Identity, Channel> action) {}
 
     private final Sockets sockets;
     private final NodeRuntime runtime;
@@ -229,7 +229,10 @@ public final class Transport implements AutoCloseable {
      * prevents new ones.
      */
     public Future<Channel> connect(Identity to, Purpose purpose, EventLoop loop) {
-        return connect(to, request(to.id(), purpose), loop);
+        if (isCut(to.id())) {
+            return loop.newFailedFuture(new IOException(LINK_IS_CUT));
+        }
+        return call(peer(to.id()), request(to.id(), purpose).setCalleeIncarnation(to.incarnation()), loop);
     }
 
     /** Calls {@link #connect} for each channel. Openers for the same node and purpose are equal. */
@@ -244,17 +247,8 @@ public final class Transport implements AutoCloseable {
         }
     }
 
-    /** Like {@link #connect}, for the bytes of one client. The other node must {@link #acceptRelayed}. */
-    public ChannelOpener relayTo(Identity to, RelayHeader header) {
-        return loop -> connect(to, request(to.id(), Purpose.RELAY).setRelay(header), loop);
-    }
-
-    private Future<Channel> connect(Identity to, ConnectRequest.Builder request, EventLoop loop) {
-        Peer peer = peer(to.id());
-        if (peer.isCut()) {
-            return loop.newFailedFuture(new IOException(LINK_IS_CUT));
-        }
-        return call(peer, request.setCalleeIncarnation(to.incarnation()), loop);
+    boolean isCut(NodeId node) {
+        return peer(node).isCut();
     }
 
     /**
@@ -264,26 +258,16 @@ public final class Transport implements AutoCloseable {
      * @param taker gets the caller and the active channel, on one of the loops and before any input
      */
     public void accept(Purpose purpose, EventLoopGroup loops, BiConsumer<Identity, Channel> taker) {
-        takers.put(
-                purpose,
-                new ChannelTaker(
-                        loops,
-                        (caller, request) -> new Accept(loops.next(), channel -> taker.accept(caller, channel))));
+        accept(purpose, loops, caller -> null, taker);
     }
 
-    /**
-     * Lets a listener serve the clients that other nodes relay.
-     *
-     * @param refusals says why a client is refused, or returns null; must not block
-     */
-    public void acceptRelayed(Listener listener, Function<RelayedClient, @Nullable String> refusals) {
-        takers.put(Purpose.RELAY, new ChannelTaker(listener.loops(), (caller, request) -> {
-            RelayedClient client = new RelayedClient(caller, request.getRelay());
-            String refusal = refusals.apply(client);
-            return refusal != null
-                    ? new Refuse(refusal)
-                    : new Accept(listener.loops().next(), channel -> listener.acceptRelayed(channel, client));
-        }));
+    /** @param refusals says why a caller is refused, or returns null; must not block */
+    void accept(
+            Purpose purpose,
+            EventLoopGroup loops,
+            Function<Identity, @Nullable String> refusals,
+            BiConsumer<Identity, Channel> taker) {
+        takers.put(purpose, new ChannelTaker(loops, refusals, taker));
     }
 
     // ---- handshakes ----
@@ -345,7 +329,10 @@ public final class Transport implements AutoCloseable {
         if (taker.loops.isShuttingDown()) {
             return new Refuse("the node stops");
         }
-        return taker.policy.apply(caller, request);
+        String refusal = taker.refusals.apply(caller);
+        return refusal != null
+                ? new Refuse(refusal)
+                : new Accept(taker.loops.next(), channel -> taker.action.accept(caller, channel));
     }
 
     private Decision decideForMessages(Peer peer, Identity caller, Purpose purpose, ConnectRequest request) {

@@ -453,7 +453,7 @@ class ConnectionTest {
 
     @Test
     void noMoreClientsThanAllowedAreLetInAtOnce() throws InterruptedException {
-        listener.follow(settings(50, 512 << 20));
+        listener.follow(settings(50 - PortLimits.LOOPBACK_RESERVE, 512 << 20));
         ExecutorService pool = Executors.newFixedThreadPool(8);
         AtomicInteger welcome = new AtomicInteger();
         AtomicInteger refused = new AtomicInteger();

@@ -16,11 +16,11 @@ import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.psync.PrimaryRole;
-import dev.rondo.server.relay.PrimaryRouter;
+import dev.rondo.server.relay.RelayService;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.relay.sentinel.Sentinel;
 import dev.rondo.server.replicated.Group;
-import dev.rondo.server.transport.Transport;
+import dev.rondo.server.replication.stream.MessageStreams;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,25 +31,31 @@ final class GroupPorts implements ClientPorts {
     private final ClusterNode node;
     private final ReplicatedForm form;
     private final RaftCluster raft;
+    private final MessageStreams messages;
     private final NodeParts parts;
     private final Group group;
-    private final Transport transport;
     private final Config config;
     private final Housekeeping housekeeping;
-    private final PrimaryRouter router;
+    private final RelayService relay;
     private final RoleCommands role;
 
-    GroupPorts(ClusterNode node, ReplicatedForm form, RaftCluster raft, NodeParts parts, PrimaryRole primaryRole) {
+    GroupPorts(
+            ClusterNode node,
+            ReplicatedForm form,
+            RaftCluster raft,
+            MessageStreams messages,
+            NodeParts parts,
+            PrimaryRole primaryRole) {
         this.node = node;
         this.form = form;
         this.raft = raft;
+        this.messages = messages;
         this.parts = parts;
         this.group = form.group();
-        this.transport = node.cluster.transport();
         this.config = node.config;
         this.housekeeping = node.core.housekeeping;
-        this.router = new PrimaryRouter(parts.runtime(), group, transport, config, housekeeping);
-        this.role = new RoleCommands(group, router, primaryRole);
+        this.relay = new RelayService(parts, group, node.cluster.transport());
+        this.role = new RoleCommands(group, relay, primaryRole);
     }
 
     @Override
@@ -61,14 +67,14 @@ final class GroupPorts implements ClientPorts {
 
     @Override
     public RequestHandler newHandler() {
-        return router.newHandler(node.core.node());
+        return relay.newHandler();
     }
 
     /** Relayed requests take the same links as Raft's entries. */
     @Override
     public @Nullable String outage() {
         String linkFault = raft.linkFault();
-        return linkFault != null ? linkFault : router.outage();
+        return linkFault != null ? linkFault : relay.outage();
     }
 
     @Override
@@ -78,14 +84,17 @@ final class GroupPorts implements ClientPorts {
                 .field("cluster_version", node.cluster.version().number())));
         raft.status().addTo(info);
         node.acceptLinks(listener);
-        router.start(listener);
-        housekeeping.every(TICK_MS, router::tick);
+        relay.start(listener, form.writes(), messages);
+        housekeeping.every(TICK_MS, relay::tick);
         info.add(replication(listener, false)).replaceAtReplicaPort(replication(listener, true));
+        if (config.get(Config.LOCAL_PORT) > 0) {
+            listener.alsoOn(config.get(Config.LOCAL_PORT), relay::newLocalHandler);
+        }
         int port = config.get(Config.SENTINEL_PORT);
         if (port > 0) {
             int announced = config.get(Config.ANNOUNCE_SENTINEL_PORT);
             group.announceSentinelPort(announced == 0 ? port : announced);
-            Sentinel sentinel = new Sentinel(group, transport, role, config);
+            Sentinel sentinel = new Sentinel(group, relay, role, config);
             group.whenChanged(sentinel::refresh);
             housekeeping.every(TICK_MS, sentinel::refresh);
             listener.alsoOn(port, () -> sentinel.newHandler(node.core.node()));
@@ -101,7 +110,8 @@ final class GroupPorts implements ClientPorts {
                     .field("commit_refused_requests", commits.refused.sum())
                     .field("commit_unconfirmed_requests", commits.unconfirmed.sum())
                     .field("relayed_clients", listener.relayedClients())
-                    .field("relay_refused_clients", router.refusedClients());
+                    .field("relay_refused_clients", relay.refusedClients())
+                    .field("relay_lost_sessions", relay.lostSessions());
         });
     }
 
@@ -114,6 +124,10 @@ final class GroupPorts implements ClientPorts {
                 .counter(
                         "rondo_relay_refused_clients",
                         "Clients that were refused for lack of a primary",
-                        router.refusedClients());
+                        relay.refusedClients())
+                .counter(
+                        "rondo_relay_lost_sessions",
+                        "Clients that were disconnected in an orderly switch",
+                        relay.lostSessions());
     }
 }

@@ -40,7 +40,7 @@ final class Health {
     }
 
     private void watchThreads() {
-        List<Executor> loops = listener.executors();
+        List<? extends Executor> loops = listener.executors();
         for (int i = 0; i < loops.size(); i++) {
             watchdog.watch(EVENT_LOOP + i, loops.get(i));
         }

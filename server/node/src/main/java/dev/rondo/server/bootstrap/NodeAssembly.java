@@ -19,6 +19,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.ErrorStats;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.command.admin.ReplicaOfCommands;
+import dev.rondo.server.command.connection.NodeTracking;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
@@ -140,6 +141,7 @@ final class NodeAssembly {
                 new NetworkStats(),
                 tls::outgoing,
                 core.broker,
+                new NodeTracking(core::node, core.housekeeping),
                 core.housekeeping,
                 new SlowReplyExecutor(core.runtime),
                 new AtomicBoolean(true),

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A node of a replicated server: one Raft group has all keys, and every node takes clients for its leader. */
 final class ReplicatedNode extends ClusterNode {
+    private final MessageStreams messages;
     private final ReplicatedForm form;
     private final RaftCluster raft;
 
@@ -31,7 +32,7 @@ final class ReplicatedNode extends ClusterNode {
 
     private ReplicatedNode(NodeSetup setup, ClusterClock clock) throws StartException {
         super(new CoreParts(setup, clock, setup.newDatabases(), null));
-        MessageStreams messages = new MessageStreams(
+        this.messages = new MessageStreams(
                 StreamSettings.of(core.runtime),
                 cluster.streams(),
                 cluster.self().incarnation(),
@@ -79,7 +80,7 @@ final class ReplicatedNode extends ClusterNode {
 
     @Override
     public ClientPorts newPorts(NodeParts parts, PrimaryRole primaryRole) {
-        return new GroupPorts(this, form, raft, parts, primaryRole);
+        return new GroupPorts(this, form, raft, messages, parts, primaryRole);
     }
 
     @Override

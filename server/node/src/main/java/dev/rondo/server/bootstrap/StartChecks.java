@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.SavePoints;
 import dev.rondo.server.config.StartException;
@@ -46,9 +47,11 @@ final class StartChecks {
         if (config.get(Config.REPLICA_PORT) > 0 && config.form() == Form.SINGLE) {
             throw new StartException("--replica-port: a single server has no replicas; add --join");
         }
-        if (config.get(Config.SENTINEL_PORT) > 0 && config.form() != Form.REPLICATED) {
-            throw new StartException(
-                    "--sentinel-port: only a replicated server has it; use --cluster-enabled no and --join");
+        for (Directive<Integer> port : List.of(Config.LOCAL_PORT, Config.SENTINEL_PORT)) {
+            if (config.get(port) > 0 && config.form() != Form.REPLICATED) {
+                throw new StartException(
+                        "--" + port.name() + ": only a replicated server has it; use --cluster-enabled no and --join");
+            }
         }
         checkFolder(config);
     }

@@ -81,8 +81,7 @@ class ListenerTest {
                 return new InetSocketAddress(InetAddress.getLoopbackAddress(), 12345);
             }
         };
-        listener.acceptRelayed(link, new Remote("10.1.2.3:4", "10.1.2.4:6379", false, false));
-        link.writeInbound("PING");
+        assertNull(listener.acceptRelayed(link, new Remote("10.1.2.3:4", "10.1.2.4:6379", false, false), false));
         assertTrue(received(link).startsWith("-DENIED"));
     }
 
@@ -138,8 +137,9 @@ class ListenerTest {
     void whoWasTurnedAwayTakesNobodysPlace() {
         listener.protectWhile(() -> true);
         connectFrom("10.1.2.3");
-        EmbeddedChannel first = connectFrom("127.0.0.1");
-        EmbeddedChannel second = connectFrom("127.0.0.1");
+        listener.protectWhile(() -> false);
+        EmbeddedChannel first = connectFrom("10.1.2.3");
+        EmbeddedChannel second = connectFrom("10.1.2.3");
         assertTrue(first.isOpen());
         assertEquals("-ERR max number of clients reached\r\n", received(second));
     }

@@ -91,7 +91,7 @@ final class GatewayHandler implements RequestHandler {
 
     @Override
     public Object opened(Connection connection) {
-        Client client = node.clients().openedAtGateway(connection);
+        Client client = node.clients().openedWithGlobalId(connection);
         client.home(local);
         client.gateway().becomesClient(new ProxySession(runtime, client, router));
         router.stats().clients.increment();

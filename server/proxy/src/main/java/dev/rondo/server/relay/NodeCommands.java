@@ -1,20 +1,19 @@
 package dev.rondo.server.relay;
 
-import dev.rondo.membership.NodeId;
-import dev.rondo.server.acl.Account;
-import dev.rondo.server.acl.Users;
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.dispatch.Dispatcher;
-import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.RequestInterceptor;
 import dev.rondo.server.net.ChannelOpener;
-import dev.rondo.server.net.ClientPipe;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.relay.proto.RelayProtos.StreamHeader;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.transport.RelayedClient;
-import dev.rondo.server.transport.proto.TransportProtos.RelayHeader;
+import dev.rondo.server.transport.RelayLinks;
 import java.util.BitSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,16 +24,20 @@ import org.jspecify.annotations.Nullable;
 final class NodeCommands implements RequestInterceptor {
     private static final String LOCAL = "rondo|local";
 
-    private final PrimaryRouter router;
+    private final RelayLinks links;
     private final Dispatcher dispatcher;
-    private final Users users;
+    private final Function<Connection, ServedClients> served;
     private final BitSet ids = new BitSet();
 
-    NodeCommands(PrimaryRouter router, Dispatcher dispatcher, Node node) {
-        this.router = router;
+    /** @param served finds the clients of a connection's event loop */
+    NodeCommands(RelayParts parts, Dispatcher dispatcher, Function<Connection, ServedClients> served) {
+        this.links = parts.links();
         this.dispatcher = dispatcher;
-        this.users = node.access().users();
-        node.commands().all().forEach(spec -> ids.set(spec.id(), !spec.hasKeys() && isForNode(spec.fullName())));
+        this.served = served;
+        parts.node()
+                .commands()
+                .all()
+                .forEach(spec -> ids.set(spec.id(), !spec.hasKeys() && isForNode(spec.fullName())));
     }
 
     /** A backup needs the primary's data, so its steps are relayed like other reads. */
@@ -59,78 +62,51 @@ final class NodeCommands implements RequestInterceptor {
             return true;
         }
         boolean becomesLocal = spec.fullName().equals(LOCAL);
-        if (client.connection().origin() instanceof RelayedClient relayed) {
-            ChannelOpener node = router.transport().relayTo(relayed.via(), headerOf(client));
+        Connection connection = client.connection();
+        if (connection.origin() instanceof RelayedClient relayed) {
             if (becomesLocal) {
-                sendConnectionBack(client, node, relayed.via().id(), arguments);
+                sendHome(client, arguments, reply);
             } else {
-                sendRequestBack(client, node, arguments);
+                sendRequestBack(client, relayed, arguments);
             }
             return true;
         }
         if (becomesLocal) {
             client.options().becomesLocal();
-            router.epoch().remove(client.connection());
+            served.apply(connection).remove(connection);
         }
         return false;
     }
 
-    private static RelayHeader headerOf(Client client) {
-        RelayHeader.LocalSession.Builder session = RelayHeader.LocalSession.newBuilder()
-                .setProtocol(client.options().protocol())
-                .setDatabase(client.options().database());
-        if (client.login().isAuthenticated()) {
-            session.setUser(client.login().account().name());
-        }
-        return RelayedClient.headerOf(client.connection()).setLocal(session).build();
-    }
-
-    /** Gives a client that was sent to this node the state that it had on the other one. */
-    void restore(Client client, RelayHeader.LocalSession session) {
-        client.options().becomesLocal();
-        client.options().protocol(session.getProtocol() == 3 ? 3 : 2);
-        client.options().database(session.getDatabase());
-        if (session.getIsAuthorized()) {
-            client.login().account(Account.ofNode());
-            client.login().authenticated(true);
-        } else if (session.hasUser()) {
-            Account account = users.find(session.getUser());
-            client.login().account(account == null ? Account.ofNobody(session.getUser()) : account);
-            client.login().authenticated(true);
+    private void sendHome(Client client, byte[][] request, ReplyWriter reply) {
+        ServedClients clients = served.apply(client.connection());
+        if (SessionCodec.canMove(client) && !client.subscriptions().isSubscribed()) { // it would miss messages
+            clients.sendHome(requireNonNull(clients.find(client.connection())), request);
+        } else {
+            reply.error(refusal("the state of the connection can't move"));
         }
     }
 
-    private void sendRequestBack(Client client, ChannelOpener node, byte[][] request) {
+    private void sendRequestBack(Client client, RelayedClient origin, byte[][] request) {
+        StreamHeader header = StreamHeader.newBuilder()
+                .setSocket(origin.socket())
+                .setSession(SessionCodec.forOneRequest(client))
+                .build();
+        ChannelOpener node = links.opener(origin.via(), header.toByteArray());
         RemoteCommand.send(client.connection(), node, request).whenComplete((bytes, failure) -> {
             if (bytes != null) {
                 answer(client, reply -> reply.raw(bytes));
             } else if (failure instanceof RemoteCommand.NotSentException) {
-                refuse(client, failure);
+                answer(client, reply -> reply.error(refusal(failure.getMessage())));
             } else { // as after SHUTDOWN
                 client.connection().resume(reply -> client.connection().dismiss());
             }
         });
     }
 
-    private void sendConnectionBack(Client client, ChannelOpener node, NodeId id, byte[][] request) {
-        Epoch epoch = router.epoch();
-        client.connection().suspend();
-        ClientPipe.open(client.connection(), node, request, () -> true).whenComplete((pipe, failure) -> {
-            if (pipe != null) {
-                epoch.add(pipe, id);
-            } else if (client.connection().isSocketOpen()) {
-                refuse(client, failure);
-            } else { // the rest of its pipeline was meant for the other node
-                client.connection().close();
-            }
-        });
-    }
-
-    private void refuse(Client client, Throwable cause) {
-        answer(
-                client,
-                reply -> reply.error("ERR The primary can't pass this command back (" + cause.getMessage()
-                        + "). Begin a new connection with RONDO LOCAL."));
+    private static String refusal(@Nullable String reason) {
+        return "ERR The primary can't pass this command back (" + reason
+                + "). Begin a new connection with RONDO LOCAL.";
     }
 
     private void answer(Client client, Consumer<ReplyWriter> answer) {

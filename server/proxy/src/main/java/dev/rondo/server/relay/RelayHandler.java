@@ -1,21 +1,21 @@
 package dev.rondo.server.relay;
 
-import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.dispatch.Dispatcher;
-import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.net.Handoff;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.transport.RelayedClient;
-import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>On the primary, the {@link Dispatcher} answers it until the {@link Epoch} ends.
- *   <li>On another node, it {@linkplain PrimaryWait waits} until it can be relayed.
+ *   <li>On another node, it becomes one of the {@link WaitingClients}.
  *   <li>If no primary is found, the client may log in and administer this node. Any other request gets an error that
  *       ends the connection. Otherwise a later request could run without the SELECT or MULTI before it.
  * </ul>
@@ -32,75 +32,81 @@ import org.jspecify.annotations.Nullable;
  * <p>One instance serves one event loop.
  */
 final class RelayHandler implements RequestHandler {
-
-    private final NodeRuntime runtime;
     private final PrimaryRouter router;
+    private final Clients clients;
     private final CommandTable commands;
     private final Dispatcher dispatcher;
     private final NodeCommands nodeCommands;
-    private final IdentityHashMap<Connection, Epoch> epochs = new IdentityHashMap<>();
+    private final Function<Executor, LoopClients> loops;
+    private final boolean isAtLocalPort;
 
-    RelayHandler(PrimaryRouter router, Node node) {
-        this.runtime = node.runtime();
-        this.router = router;
-        this.commands = node.commands();
-        this.dispatcher = new Dispatcher(node);
-        this.nodeCommands = new NodeCommands(router, dispatcher, node);
+    RelayHandler(RelayParts parts, Function<Executor, LoopClients> loops, boolean isAtLocalPort) {
+        this.router = parts.router();
+        this.clients = parts.node().clients();
+        this.commands = parts.node().commands();
+        this.dispatcher = new Dispatcher(parts.node());
+        this.nodeCommands = new NodeCommands(parts, dispatcher, connection -> loops.apply(connection.loop()).served);
+        this.loops = loops;
+        this.isAtLocalPort = isAtLocalPort;
         dispatcher.interceptor(nodeCommands);
+    }
+
+    private LoopClients loopOf(Connection connection) {
+        return loops.apply(connection.loop());
     }
 
     @Override
     public Object opened(Connection connection) {
-        Client client = (Client) dispatcher.opened(connection);
-        if (connection.isFromNode()) {
+        Client client = dispatcher.serve(clients.openedWithGlobalId(connection));
+        if (isAtLocalPort || connection.isFromNode()) {
             client.options().becomesLocal();
-        } else if (connection.origin() instanceof RelayedClient relayed
-                && relayed.header().hasLocal()) {
-            nodeCommands.restore(client, relayed.header().getLocal());
         }
         return client;
     }
 
     @Override
     public void request(Connection connection, byte[][] arguments, ReplyWriter reply) {
-        Epoch epoch = epochs.get(connection);
-        if (Client.of(connection).options().isLocal()) {
-            answerLocalClient(connection, arguments, reply);
-        } else if (epoch == null) {
+        ServedClient served = loopOf(connection).served.find(connection);
+        if (served == null) {
             route(connection, arguments, reply);
-        } else if (router.serves(epoch)) {
+            return;
+        }
+        boolean isHalted = served.epoch.isHalted(); // read once, since a switch can end at any time
+        if ((!isHalted || served.client.request().hasBegun()) && router.leads(served.epoch)) {
             dispatcher.request(connection, arguments, reply);
-        } else if (epoch.isOwn()) {
+        } else if (isHalted && !served.isDismissed()) {
+            served.hold(arguments);
+        } else if (served.epoch.isOwn()) {
             connection.dismiss();
         } else {
-            answerWithoutPrimary(epoch, connection, arguments, reply);
+            answerWithoutPrimary(served.epoch, connection, arguments, reply);
         }
     }
 
     private void route(Connection connection, byte[][] arguments, ReplyWriter reply) {
         Epoch present = router.epoch();
-        if (nodeCommands.contains(commands.named(arguments)) || router.serves(present) && attach(connection, present)) {
+        if (Client.of(connection).options().isLocal()) {
+            answerLocalClient(connection, arguments, reply);
+        } else if (nodeCommands.contains(commands.named(arguments))) {
             dispatcher.request(connection, arguments, reply);
-        } else if (connection.origin() != null) { // a client is never relayed twice
-            connection.dismiss();
+        } else if (router.serves(present)) {
+            loopOf(connection).served.add(connection, present);
+            dispatcher.request(connection, arguments, reply);
         } else {
-            new PrimaryWait(runtime, router, connection, arguments, epoch -> attach(connection, epoch)).begin();
+            connection.suspend();
+            WaitingClients waiting = loopOf(connection).waiting;
+            // Behind a whole request, no input was dropped. So the client can't get lost.
+            Handoff.whenReady(connection, handoff -> waiting.add(connection, handoff, arguments, null), reason -> {});
         }
-    }
-
-    private boolean attach(Connection connection, Epoch epoch) {
-        boolean isAdded = epoch.add(connection);
-        if (isAdded) {
-            epochs.put(connection, epoch);
-        }
-        return isAdded;
     }
 
     /** Such a connection outlasts a switch. Its writes wait until it is clear which role this node has. */
     private void answerLocalClient(Connection connection, byte[][] arguments, ReplyWriter reply) {
         if (router.isSwitching() && mayWrite(commands.named(arguments))) {
             connection.suspend();
-            connection.loop().schedule(() -> connection.retry(arguments), PrimaryWait.POLL_MS, TimeUnit.MILLISECONDS);
+            connection
+                    .loop()
+                    .schedule(() -> connection.retry(arguments), WaitingClients.POLL_MS, TimeUnit.MILLISECONDS);
         } else {
             dispatcher.request(connection, arguments, reply);
         }
@@ -116,17 +122,14 @@ final class RelayHandler implements RequestHandler {
         if (nodeCommands.contains(spec) || spec != null && spec.is(Flag.NO_AUTH)) {
             dispatcher.request(connection, arguments, reply);
         } else {
-            reply.error(router.refuse(epoch, connection));
+            reply.error(router.refuse(epoch, connection.remoteAddress()));
             connection.dismiss();
         }
     }
 
     @Override
     public void closed(Connection connection) {
-        Epoch epoch = epochs.remove(connection);
-        if (epoch != null) {
-            epoch.remove(connection);
-        }
+        loopOf(connection).served.remove(connection);
         dispatcher.closed(connection);
     }
 
@@ -157,6 +160,7 @@ final class RelayHandler implements RequestHandler {
 
     @Override
     public boolean abandon(Connection connection) {
-        return dispatcher.abandon(connection);
+        ServedClient served = loopOf(connection).served.find(connection);
+        return served != null && served.isBlocked() || dispatcher.abandon(connection);
     }
 }

@@ -34,17 +34,17 @@ public final class RoleCommands {
     private static final Logger log = LoggerFactory.getLogger(RoleCommands.class);
 
     private final Group group;
-    private final PrimaryRouter router;
+    private final RelayService relay;
     private final PrimaryRole primaryRole;
 
-    public RoleCommands(Group group, PrimaryRouter router, PrimaryRole primaryRole) {
+    public RoleCommands(Group group, RelayService relay, PrimaryRole primaryRole) {
         this.primaryRole = primaryRole;
         this.group = group;
-        this.router = router;
+        this.relay = relay;
     }
 
     /** The port for reads from a replica. Without a replica port, the main port leads the reads to the primary. */
-    public static int readPort(Member replica) {
+    private static int readPort(Member replica) {
         return replica.replicaPort() == 0 ? replica.mainPort() : replica.replicaPort();
     }
 
@@ -81,7 +81,7 @@ public final class RoleCommands {
     private void failover(Call call) {
         if (call.count() > 1) {
             throw new CommandException(
-                    call.count() == 2 && Arguments.is(call.argument(1), "abort") && !router.isSwitching()
+                    call.count() == 2 && Arguments.is(call.argument(1), "abort") && !relay.isSwitching()
                             ? "ERR No failover in progress."
                             : "ERR FAILOVER takes no options here: the group chooses the replica, and gives up after a few seconds.");
         }
@@ -94,7 +94,7 @@ public final class RoleCommands {
 
     /** Begins to hand the role of the primary over, or throws a {@link CommandException}. */
     public void beginSwitch(Connection client) {
-        if (router.isSwitching()) {
+        if (relay.isSwitching()) {
             throw new CommandException(FAILOVER_IN_PROGRESS);
         }
         if (!group.isPrimary()) {
@@ -115,12 +115,12 @@ public final class RoleCommands {
     public void describe(InfoText text, boolean isAtReplicaPort) {
         Member primary = group.primary();
         if (group.isPrimary() && !isAtReplicaPort) {
-            primaryRole.writeInfo(text, offset(), replicas(), router.isSwitching());
+            primaryRole.writeInfo(text, offset(), replicas(), relay.isSwitching());
         } else {
             describeReplica(text, primary);
             PrimaryRole.writeStream(
                     text,
-                    router.isSwitching(),
+                    relay.isSwitching(),
                     (primary == null ? group.self() : primary).id().hex(),
                     offset());
         }

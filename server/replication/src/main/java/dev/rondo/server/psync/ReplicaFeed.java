@@ -93,6 +93,7 @@ public final class ReplicaFeed {
         if (present != null) {
             return present;
         }
+        client.pin();
         Replica replica = new Replica(connection);
         known.put(connection, replica);
         connection.whenClosed(() -> {

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 public interface Group {
     /** Brings clients to rest before an orderly switch. Called on the thread of the switch. */
     interface Drain {
-        /** The switch waits for the result. It must fail if requests run for too long. */
-        CompletableFuture<?> begin();
+        /** Waits until no request runs, and a majority has all writes. Returns false if that takes too long. */
+        boolean begin();
 
         /** Follows each {@link #begin}. {@link Group#isPrimary} tells whether the switch has failed. */
         void end();
@@ -59,6 +59,6 @@ public interface Group {
      */
     CompletableFuture<Member> switchPrimary();
 
-    /** Adds a step to every orderly switch, also to those before a stop. */
+    /** Sets the step before every orderly switch, also before that of a stop. */
     void drainBy(Drain drain);
 }

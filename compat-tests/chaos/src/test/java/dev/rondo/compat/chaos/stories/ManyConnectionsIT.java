@@ -72,13 +72,13 @@ class ManyConnectionsIT {
             Awaitility.await().atMost(NOTICED).pollDelay(Duration.ZERO).until(() -> first.command("INFO", "clients")
                     .asText()
                     .contains("connected_clients:1\r\n"));
-            for (int i = 1; i < 50; i++) {
+            for (int i = 1; i < 54; i++) { // with the reserve for loopback
                 clients.add(connect(rondo));
             }
             Awaitility.await()
                     .atMost(NOTICED)
                     .untilAsserted(() ->
-                            assertTrue(first.command("INFO", "clients").asText().contains("connected_clients:50\r\n")));
+                            assertTrue(first.command("INFO", "clients").asText().contains("connected_clients:54\r\n")));
             try (RespConnection tooMany = rondo.connect()) {
                 assertEquals(Reply.error("ERR max number of clients reached"), tooMany.read());
                 assertTrue(tooMany.isClosedByServer());

@@ -1,5 +1,7 @@
 package dev.rondo.server.client.session;
 
+import org.jspecify.annotations.Nullable;
+
 /** The wait of a blocked client for the reply to its command. Thread-safe. */
 public interface Blocked {
     /** Error that the client receives if {@code CLIENT UNBLOCK} ends the wait with the option {@code ERROR}. */
@@ -18,6 +20,17 @@ public interface Blocked {
      * @return whether this call has ended the wait
      */
     boolean unblock(boolean withError);
+
+    /**
+     * Ends the wait without a reply, so that the command can go on later, or on another node. Must be called on the
+     * client's event loop.
+     *
+     * @return a request that goes on with the wait, for the rest of its timeout; null if the wait can't be withdrawn,
+     *     or has ended
+     */
+    default byte @Nullable [][] withdraw() {
+        return null;
+    }
 
     /** The memory of the wait, without that of the request. */
     default long memoryBytes() {

@@ -2,7 +2,8 @@ package dev.rondo.server.client.session;
 
 /** CLIENT REPLY: whether a client gets the replies to its requests. Confined to the thread that runs its command. */
 public final class ReplyMode {
-    private enum State {
+    /** SKIP_NEXT lasts only during CLIENT REPLY SKIP itself. */
+    public enum State {
         ON,
         OFF,
         SKIP_NEXT,
@@ -10,6 +11,15 @@ public final class ReplyMode {
     }
 
     private State state = State.ON;
+
+    public State state() {
+        return state;
+    }
+
+    /** Continues the state that the session had on another node. */
+    public void state(State newState) {
+        state = newState;
+    }
 
     /** Whether the client gets the reply to its present request. Otherwise {@link #replyDropped} must follow. */
     public boolean isOn() {

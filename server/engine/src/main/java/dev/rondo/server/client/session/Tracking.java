@@ -2,6 +2,9 @@ package dev.rondo.server.client.session;
 
 import dev.rondo.server.command.Call;
 import dev.rondo.server.resp.ReplyWriter;
+import java.util.Collection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The state of client-side caching (CLIENT TRACKING) for one client. */
 public interface Tracking {
@@ -16,6 +19,26 @@ public interface Tracking {
      * that the request has changed.
      */
     default void answered(ReplyWriter reply) {}
+
+    /** The options; null while tracking is off. */
+    default @Nullable TrackingOptions options() {
+        return null;
+    }
+
+    /** The prefixes that the client tracks, sorted by their bytes. */
+    default Collection<byte[]> prefixes() {
+        return List.of();
+    }
+
+    /** Whether CLIENT CACHING was given for the next command or transaction. */
+    default boolean isCachingGiven() {
+        return false;
+    }
+
+    default void giveCaching() {}
+
+    /** Tells the client to forget all that it has cached. */
+    default void invalidateAll() {}
 
     /** Disables client-side caching. */
     default void stop() {}

@@ -1,6 +1,7 @@
 package dev.rondo.server.command.connection;
 
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.TrackingOptions;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.keyspace.ChangeListener;
 import dev.rondo.server.keyspace.Key;

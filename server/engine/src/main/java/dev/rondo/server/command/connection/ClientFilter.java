@@ -119,7 +119,7 @@ final class ClientFilter {
 
     /** Refuses an id that would name a different client on each node. */
     static void checkId(long id, Client caller) {
-        if (caller.gateway().isInUse() && id < Clients.MIN_GATEWAY_ID) {
+        if (caller.gateway().isInUse() && id < Clients.MIN_GLOBAL_ID) {
             throw new CommandException(
                     "ERR Several nodes can have a client with this id. Name the address of the client, or ask its node");
         }

@@ -3,6 +3,7 @@ package dev.rondo.server.command.connection;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.client.session.Tracking;
+import dev.rondo.server.client.session.TrackingOptions;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
@@ -58,8 +59,8 @@ final class ClientTracking implements Tracking, KeyTracker {
         return client.tracking() instanceof ClientTracking own ? own : null;
     }
 
-    /** The tracking options; null while tracking is off. */
-    @Nullable TrackingOptions options() {
+    @Override
+    public @Nullable TrackingOptions options() {
         return options;
     }
 
@@ -67,17 +68,18 @@ final class ClientTracking implements Tracking, KeyTracker {
         return redirectionBroken;
     }
 
-    /** Whether CLIENT CACHING was given for the next command or transaction. */
-    boolean isCachingGiven() {
+    @Override
+    public boolean isCachingGiven() {
         return cachingGiven;
     }
 
-    void giveCaching() {
+    @Override
+    public void giveCaching() {
         cachingGiven = true;
     }
 
-    /** The prefixes that the client tracks, sorted by their bytes. */
-    Set<byte[]> prefixes() {
+    @Override
+    public Set<byte[]> prefixes() {
         return prefixes;
     }
 
@@ -193,6 +195,11 @@ final class ClientTracking implements Tracking, KeyTracker {
         } else {
             invalidate(new Invalidation(null));
         }
+    }
+
+    @Override
+    public void invalidateAll() {
+        flushed(null);
     }
 
     /** Sends a message to the client that receives this client's invalidation messages. Any thread may call it. */

@@ -1,13 +1,13 @@
 package dev.rondo.server.command.connection;
 
 import dev.rondo.server.client.Client;
+import dev.rondo.server.client.session.TrackingOptions;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
-import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -22,14 +22,10 @@ final class TrackingCommands {
     /** Maximum number of prefixes per client. */
     private static final int MAX_PREFIXES = 1024;
 
-    private static final byte[] EVERY_KEY = {};
-
     private final NodeParts parts;
-    private final Broadcast broadcast;
 
     TrackingCommands(NodeParts parts) {
         this.parts = parts;
-        this.broadcast = new Broadcast(() -> parts.node().get().databases().tracking(), parts.timer());
     }
 
     CommandSpec[] subcommands() {
@@ -44,16 +40,6 @@ final class TrackingCommands {
         };
     }
 
-    private static @Nullable TrackingOptions optionsOf(Client client) {
-        ClientTracking tracking = ClientTracking.of(client);
-        return tracking == null ? null : tracking.options();
-    }
-
-    private static Collection<byte[]> prefixesOf(Client client) {
-        ClientTracking tracking = ClientTracking.of(client);
-        return tracking == null ? List.of() : tracking.prefixes();
-    }
-
     // ---- TRACKING ----
 
     private void tracking(Call call) {
@@ -62,7 +48,7 @@ final class TrackingCommands {
         TrackingOptions options = parse(call, prefixes);
         if (Arguments.is(call.argument(2), "on")) {
             check(client, options, prefixes);
-            start(client, options, prefixes);
+            parts.tracking().start(client, options, prefixes);
         } else if (Arguments.is(call.argument(2), "off")) {
             client.tracking().stop();
         } else {
@@ -106,7 +92,7 @@ final class TrackingCommands {
     }
 
     private static void check(Client client, TrackingOptions options, List<byte[]> prefixes) {
-        TrackingOptions present = optionsOf(client);
+        TrackingOptions present = client.tracking().options();
         if (!options.broadcast() && !prefixes.isEmpty()) {
             throw new CommandException("ERR PREFIX option requires BCAST mode to be enabled");
         }
@@ -125,7 +111,7 @@ final class TrackingCommands {
                     + " client, and then re-enabling it with a different mode.");
         }
         if (options.broadcast()) {
-            checkPrefixes(prefixesOf(client), prefixes);
+            checkPrefixes(client.tracking().prefixes(), prefixes);
         }
     }
 
@@ -149,21 +135,6 @@ final class TrackingCommands {
         if (Arrays.equals(prefix, 0, common, other, 0, common)) {
             throw new CommandException("ERR Prefix '" + Ascii.cString(prefix) + "' overlaps with " + which + " prefix '"
                     + Ascii.cString(other) + "'. Prefixes for a single client must not overlap.");
-        }
-    }
-
-    private void start(Client client, TrackingOptions options, List<byte[]> prefixes) {
-        Node node = parts.node().get();
-        ClientTracking tracking = ClientTracking.of(client);
-        if (tracking == null) {
-            tracking =
-                    new ClientTracking(client, node.clients(), node.databases().tracking(), broadcast);
-            client.tracking(tracking);
-        }
-        tracking.start(options);
-        if (options.broadcast()) {
-            List<byte[]> wanted = prefixes.isEmpty() ? List.of(EVERY_KEY) : prefixes;
-            wanted.forEach(tracking::listen);
         }
     }
 
@@ -191,13 +162,13 @@ final class TrackingCommands {
     }
 
     private static void getRedirection(Call call) {
-        TrackingOptions options = optionsOf(Client.of(call));
+        TrackingOptions options = Client.of(call).tracking().options();
         call.reply().integer(options == null ? -1 : options.redirect());
     }
 
     private static void info(Call call) {
         Client client = Client.of(call);
-        TrackingOptions options = optionsOf(client);
+        TrackingOptions options = client.tracking().options();
         ReplyWriter reply = call.reply();
         reply.map(3);
         reply.bulk("flags");
@@ -207,8 +178,8 @@ final class TrackingCommands {
         reply.bulk("redirect");
         reply.integer(options == null ? -1 : options.redirect());
         reply.bulk("prefixes");
-        reply.array(prefixesOf(client).size());
-        prefixesOf(client).forEach(reply::bulk);
+        reply.array(client.tracking().prefixes().size());
+        client.tracking().prefixes().forEach(reply::bulk);
     }
 
     private static List<String> flags(@Nullable ClientTracking tracking, @Nullable TrackingOptions options) {

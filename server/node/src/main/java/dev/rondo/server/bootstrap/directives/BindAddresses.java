@@ -84,6 +84,7 @@ public record BindAddresses(List<String> all) {
                 Config.TLS_PORT,
                 Config.GATEWAY_PORT,
                 Config.REPLICA_PORT,
+                Config.LOCAL_PORT,
                 Config.SENTINEL_PORT,
                 Config.METRICS_PORT,
                 Config.CONSOLE_PORT);

@@ -72,6 +72,7 @@ public final class LiveConfig {
     private void limitToFileDescriptors() {
         int wanted = config.get(Config.MAX_CLIENTS);
         int most = affordableClients(wanted, maxFileDescriptors());
+        listener.limitSockets(affordableClients(Integer.MAX_VALUE, maxFileDescriptors()));
         config.checkChanges(Config.MAX_CLIENTS, LiveConfig::checkAffordable);
         if (most < wanted) {
             log.warn("maxclients is lowered from {} to {}: the limit of open files allows no more", wanted, most);

@@ -277,6 +277,7 @@ public final class DebugCommands {
             node.pauseGate().tick(node.clock().nowMs());
         });
         connection.suspend(() -> end.cancel(false));
+        connection.suspendInBackground();
     }
 
     /** Text that is not a number counts as 0, as in Redis. */

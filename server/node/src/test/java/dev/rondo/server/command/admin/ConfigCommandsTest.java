@@ -128,6 +128,9 @@ class ConfigCommandsTest {
     @Test
     void maxclientsHoldsForTheNextConnection() {
         assertEquals("OK", client.call("CONFIG", "SET", "maxclients", "1"));
+        for (int i = 0; i < 4; i++) { // the reserve for loopback
+            assertEquals("PONG", node.connect().call("PING"));
+        }
         WireClient refused = node.connect();
         assertEquals(new Err("ERR max number of clients reached"), refused.read());
         assertTrue(refused.isClosedByServer());

@@ -109,7 +109,7 @@ public final class SnapshotSessions {
             return false;
         }
         new SyncReply(runtime, sessionOf(call), connection, () -> {}).start(() -> "");
-        connection.suspendWhileStreaming();
+        connection.suspendInBackground();
         return true;
     }
 
@@ -137,7 +137,7 @@ public final class SnapshotSessions {
             session.close();
         };
         new SyncReply(runtime, session, connection, end).start(sync::header);
-        connection.suspendWhileStreaming();
+        connection.suspendInBackground();
     }
 
     private synchronized SnapshotSession sessionOf(Call call) {
@@ -150,6 +150,7 @@ public final class SnapshotSessions {
         if (!isFromSchedule(call) && !sessions.containsKey(connection) && sessions.size() >= MAX_SESSIONS) {
             throw new CommandException("TRYAGAIN Too many clients read snapshots from this node");
         }
+        Client.of(call).pin();
         return sessions.computeIfAbsent(connection, any -> {
             SnapshotSession session = new SnapshotSession(runtime, this, connection.usesTls());
             connection.whenClosed(session::close);

@@ -11,10 +11,10 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.relay.RelayService;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.replicated.Group;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.transport.Transport;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -34,10 +34,10 @@ public final class Sentinel {
     private final AtomicLong clientIds = new AtomicLong();
     private volatile SentinelView published;
 
-    public Sentinel(Group group, Transport transport, RoleCommands role, Config config) {
+    public Sentinel(Group group, RelayService relay, RoleCommands role, Config config) {
         this.group = group;
         this.config = config;
-        this.command = new SentinelCommand(transport, role);
+        this.command = new SentinelCommand(relay, role);
         this.published = look(null);
         info.add(InfoSection.of("Server", this::describeServer))
                 .add(InfoSection.of("Clients", text -> text.field("connected_clients", clients.size())))

@@ -1,17 +1,14 @@
 package dev.rondo.server.relay.sentinel;
 
-import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.Help;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.relay.RelayService;
 import dev.rondo.server.relay.RemoteCommand;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.transport.RelayedClient;
-import dev.rondo.server.transport.Transport;
-import dev.rondo.server.transport.proto.TransportProtos.RelayHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -45,11 +42,11 @@ final class SentinelCommand {
             "SENTINELS <name>",
             "Describe the other nodes that have a sentinel-port.");
 
-    private final Transport transport;
+    private final RelayService relay;
     private final RoleCommands role;
 
-    SentinelCommand(Transport transport, RoleCommands role) {
-        this.transport = transport;
+    SentinelCommand(RelayService relay, RoleCommands role) {
+        this.relay = relay;
         this.role = role;
     }
 
@@ -146,15 +143,10 @@ final class SentinelCommand {
     }
 
     private void askForFailover(Member primary, Connection client) {
-        RelayHeader header = RelayedClient.headerOf(client)
-                .setLocal(RelayHeader.LocalSession.newBuilder().setIsAuthorized(true))
-                .build();
         byte[][] request = {Ascii.bytes("FAILOVER")};
-        transport
-                .sockets()
-                .runtime()
+        client.runtime()
                 .orTimeout(
-                        RemoteCommand.send(client, transport.relayTo(Identity.of(primary), header), request),
+                        RemoteCommand.send(client, relay.trustedBy(primary, client), request),
                         TimeUnit.MILLISECONDS.toNanos(FAILOVER_REPLY_MS))
                 .whenComplete((bytes, failure) -> client.resume(reply -> {
                     if (bytes == null) {

@@ -38,8 +38,10 @@ record SentinelView(
     /** A message for subscribers. */
     record Event(String channel, String message) {}
 
+    /** A replica without {@code replica-port} is left out. Its main port says "master", which clients refuse. */
     List<GroupMember> replicas() {
         return current()
+                .filter(each -> each.member().replicaPort() > 0)
                 .filter(each -> primary == null || !each.member().id().equals(primary.id()))
                 .toList();
     }
@@ -89,7 +91,7 @@ record SentinelView(
 
     Map<String, Object> describeReplica(GroupMember replica) {
         Member member = replica.member();
-        int port = RoleCommands.readPort(member);
+        int port = member.replicaPort();
         Map<String, Object> fields =
                 describe(new HostPort(member.host(), port).withBrackets(), member, port, "slave", isReadable(replica));
         addRole(fields, "slave");
@@ -203,7 +205,7 @@ record SentinelView(
         Map<Instance, Boolean> instances = new LinkedHashMap<>();
         for (GroupMember each : replicas()) {
             String host = each.member().host();
-            int port = RoleCommands.readPort(each.member());
+            int port = each.member().replicaPort();
             instances.merge(
                     new Instance("slave", new HostPort(host, port).withBrackets(), host, port),
                     isReadable(each),

@@ -78,6 +78,16 @@ class SentinelViewTest {
     }
 
     @Test
+    void aReplicaWithoutAReplicaPortIsNotNamed() {
+        Member first = node(1, true).member();
+        Member plain = new Member(new NodeId("9".repeat(40)), 1, "h9", 6379, 0, 0, 16379, "", 1);
+        List<GroupMember> members =
+                List.of(node(1, true), node(2, true), new GroupMember(plain, 26379, true, true, true, 0, 0));
+
+        assertEquals(List.of(node(2, true)), new SentinelView("m", first.id(), first, true, 1, 2, members).replicas());
+    }
+
+    @Test
     void aReplacedNodeIsListedOnce() {
         Member first = node(1, true).member();
         Member lost = new Member(new NodeId("9".repeat(40)), 1, "h2", 6379, 0, 6380, 16379, "", 1);

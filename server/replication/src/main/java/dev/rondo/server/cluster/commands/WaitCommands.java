@@ -5,6 +5,7 @@ import static dev.rondo.server.command.CommandSpec.command;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.client.session.Blocked;
 import dev.rondo.server.command.Arguments;
+import dev.rondo.server.command.BlockTimeout;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.Category;
 import dev.rondo.server.command.CommandException;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** WAIT blocks a client until enough replicas have its writes, and WAITAOF until enough disks have them. */
 public final class WaitCommands {
 
+    private static final BlockTimeout TIMEOUT = BlockTimeout.millisecondsAt(arguments -> arguments.length - 1);
+
     /** What a client waits for. */
     private record Goal(WriteTracker.Writes writes, BooleanSupplier isReached) {}
 
@@ -34,6 +37,7 @@ public final class WaitCommands {
         private final DeferredCommand late;
         private final Goal goal;
         private final Consumer<ReplyWriter> answer;
+        private final long beganAtNs;
         private volatile @Nullable Future<?> alarm;
 
         Waiter(Client client, DeferredCommand late, Goal goal, Consumer<ReplyWriter> answer) {
@@ -41,6 +45,7 @@ public final class WaitCommands {
             this.late = late;
             this.goal = goal;
             this.answer = answer;
+            this.beganAtNs = client.connection().runtime().nanoTime();
         }
 
         void finishIfSatisfied() {
@@ -70,6 +75,17 @@ public final class WaitCommands {
                 set.cancel(false);
             }
             return waiters.remove(client, this);
+        }
+
+        @Override
+        public byte @Nullable [][] withdraw() {
+            if (!leave()) {
+                return null;
+            }
+            client.blocking().end();
+            client.connection().giveUpRequest();
+            long waitedNs = client.connection().runtime().nanoTime() - beganAtNs;
+            return TIMEOUT.shortened(late.arguments(), TimeUnit.NANOSECONDS.toMillis(waitedNs));
         }
 
         @Override

@@ -64,6 +64,11 @@ public final class MessageStreams implements StreamEndpoint, Relay {
         outgoing.drain(timeoutMs);
     }
 
+    /** Waits until a node has delivered the messages that were published so far. Returns false after the timeout. */
+    public boolean drain(NodeId peer, long timeoutMs) {
+        return outgoing.drain(peer, timeoutMs);
+    }
+
     @Override
     public void close() {
         outgoing.close();

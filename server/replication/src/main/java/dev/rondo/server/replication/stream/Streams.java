@@ -197,15 +197,25 @@ public final class Streams implements AutoCloseable {
 
     /** See {@link StreamEndpoint#drain}. */
     public void drain(long timeoutMs) {
+        long deadlineNs = settings.runtime().nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        byPeer.values().forEach(stream -> drain(stream, deadlineNs));
+    }
+
+    /** Like {@link #drain(long)}, for one peer. Returns false if something is still on its way to that peer. */
+    boolean drain(NodeId peer, long timeoutMs) {
+        PeerStream stream = present(peer);
+        return stream == null
+                || drain(stream, settings.runtime().nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
+    }
+
+    private boolean drain(PeerStream stream, long deadlineNs) {
         NodeRuntime runtime = settings.runtime();
-        long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        for (PeerStream stream : byPeer.values()) {
-            long end = stream.end();
-            stream.flush();
-            while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() - deadlineNs < 0) {
-                runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
-            }
+        long end = stream.end();
+        stream.flush();
+        while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() - deadlineNs < 0) {
+            runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
         }
+        return stream.acknowledged() >= end;
     }
 
     /** Opens the missing streams to reachable peers. */

@@ -460,6 +460,17 @@ final class StreamRead implements KeyWait.Taker {
 
     // ---- waiting ----
 
+    /** Replaces "$" with the id that it stood for. */
+    @Override
+    public byte[][] repeatable(byte[][] request) {
+        byte[][] withIds = request.clone();
+        for (int i = 0; i < keys.length && options.group == null; i++) {
+            int at = options.streamsAt + keys.length + i;
+            withIds[at] = wantsLast[i] ? request[at] : behind[i].toBytes();
+        }
+        return withIds;
+    }
+
     @Override
     public boolean waitsForDeletion() {
         return options.group != null;

@@ -4,6 +4,10 @@ import static dev.rondo.compat.simulation.scenario.Cluster.OK;
 import static dev.rondo.compat.simulation.scenario.Cluster.assertError;
 import static dev.rondo.compat.simulation.scenario.Cluster.isError;
 import static dev.rondo.compat.simulation.scenario.Cluster.words;
+import static dev.rondo.compat.simulation.scenario.replicated.ReplicatedServer.assertEndsWithoutReply;
+import static dev.rondo.compat.simulation.scenario.replicated.ReplicatedServer.assertHas;
+import static dev.rondo.compat.simulation.scenario.replicated.ReplicatedServer.local;
+import static dev.rondo.compat.simulation.scenario.replicated.ReplicatedServer.run;
 import static dev.rondo.compat.testkit.resp.Reply.bulk;
 import static dev.rondo.compat.testkit.resp.Reply.integer;
 import static dev.rondo.compat.testkit.resp.Reply.status;
@@ -12,7 +16,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.checks.cluster.Form;
@@ -57,26 +61,8 @@ class ChangeOfPrimaryTest {
         replica = group.others(primary).get(0);
     }
 
-    private RespConnection local(Machine node) {
-        RespConnection client = group.connect(node);
-        assertEquals(OK, client.command("RONDO", "LOCAL"));
-        return client;
-    }
-
     private RespConnection sentinel(Machine node) {
         return group.simulation().connect(node, SENTINEL_PORT, TIMEOUT_MS);
-    }
-
-    private static void assertHas(String part, Reply reply) {
-        String text = reply.items() == null ? reply.asText() : reply.toString();
-        assertTrue(text.contains(part), () -> "no " + part + " in " + reply);
-    }
-
-    private static void assertEndsWithoutReply(RespConnection client) {
-        client.timeoutMs(TIMEOUT_MS);
-        assertInstanceOf(
-                EOFException.class,
-                assertThrows(UncheckedIOException.class, client::read).getCause());
     }
 
     /** A blocked client and a subscriber. */
@@ -119,26 +105,46 @@ class ChangeOfPrimaryTest {
 
     @ParameterizedTest
     @EnumSource
-    void inASwitchExactlyTheRequestsWithAReplyHaveRun(Mode mode) {
+    void aPrimaryThatStopsClosesOnlyItsOwnClientsAndExactlyTheirRequestsWithAReplyHaveRun(Mode mode) {
         start(mode);
-        List<RespConnection> waiters = new ArrayList<>(waitersAt(primary));
-        waiters.addAll(waitersAt(replica));
-        RespConnection admin = local(primary);
+        List<RespConnection> ownWaiters = waitersAt(primary);
+        List<RespConnection> otherWaiters = waitersAt(replica);
         Supplier<Reply> direct = count(primary, "direct");
-        Supplier<Reply> relayed = count(replica, "relayed");
+        RespConnection relayed = run(group.connect(replica), "CLIENT SETNAME relayed");
 
-        assertEquals(OK, group.ask(replica, "FAILOVER"));
+        primary.stop();
 
-        List<Reply> answered = List.of(direct.get(), relayed.get());
-        assertEquals(answered, group.ask(primary, "MGET", "direct", "relayed").asList());
-        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
-        assertHas("role:slave", admin.command("INFO", "replication"));
+        assertEquals(direct.get(), relayed.command("GET", "direct"));
+        ownWaiters.forEach(ReplicatedServer::assertEndsWithoutReply);
+        group.eventually(() -> !primary.isAlive());
+        assertEquals(bulk("relayed"), relayed.command("CLIENT", "GETNAME"));
+        run(relayed, "LPUSH jobs one", "PUBLISH silence broken");
+        assertEquals(List.of("jobs", "one"), otherWaiters.get(0).read().asTexts());
+        assertHas("broken", otherWaiters.get(1).read());
+    }
+
+    @Test
+    void aLongDebugSleepCausesAFailover() {
+        start(Mode.RAFT);
+        RespConnection client = run(group.connect(primary), "DEBUG SLEEP 1", "SET before 1");
+        assertEquals(primary, group.primary());
+        RespConnection sleeper = group.connect(replica);
+
+        sleeper.sendRaw("DEBUG SLEEP 30\r\n");
+        group.sleep(ofMillis(100));
+        client.timeoutMs(3000);
+
+        assertEquals(integer(2), client.command("INCR", "before"));
+        assertFalse(sleeper.hasMore(20_000));
+        assertEquals(OK, sleeper.read());
+        assertEndsWithoutReply(sleeper);
+        assertNotEquals(primary, group.primary());
     }
 
     @Test
     void aRunningScriptPreventsASwitchAndUnreadRepliesDoNot() {
         start(Mode.RAFT);
-        RespConnection admin = local(primary);
+        RespConnection admin = local(group, primary);
         assertEquals(OK, admin.command(words("CONFIG SET shutdown-timeout 0 busy-reply-threshold 2000")));
         admin.command("SETRANGE", "unread", "999999", "x");
         RespConnection deaf = group.connect(primary);
@@ -184,7 +190,7 @@ class ChangeOfPrimaryTest {
 
         Runnable heal = group.simulation().impairBetween(List.of(replica), List.of(primary), Impairment.CUT);
 
-        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+        waiters.forEach(ReplicatedServer::assertEndsWithoutReply);
         group.eventually(ofSeconds(10), () -> group.figure(primary, "blocked_clients") == 0);
         RespConnection patient = group.connect(replica);
         patient.sendRaw("SET after healing\r\n");
@@ -208,7 +214,7 @@ class ChangeOfPrimaryTest {
             assertTrue(client.hasMore(3000));
             assertEquals(OK, client.read());
         }
-        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+        waiters.forEach(ReplicatedServer::assertEndsWithoutReply);
     }
 
     @Test
@@ -259,7 +265,7 @@ class ChangeOfPrimaryTest {
         RespConnection subscriber = sentinel(primary);
         subscriber.command("SUBSCRIBE", "+switch-master");
         waiters.add(subscriber);
-        RespConnection admin = local(primary);
+        RespConnection admin = local(group, primary);
         RespConnection reader = group.connect(primary, Port.REPLICA);
 
         for (Machine node : group.others(primary)) {
@@ -271,7 +277,7 @@ class ChangeOfPrimaryTest {
             group.eventually(() -> !node.isAlive());
         }
 
-        waiters.forEach(ChangeOfPrimaryTest::assertEndsWithoutReply);
+        waiters.forEach(ReplicatedServer::assertEndsWithoutReply);
         RespConnection sentinel = sentinel(primary);
         assertTrue(sentinel.command(words("SENTINEL GET-MASTER-ADDR-BY-NAME mymaster"))
                 .isNil());

@@ -1,4 +1,4 @@
-package dev.rondo.server.command.connection;
+package dev.rondo.server.client.session;
 
 /**
  * The options of CLIENT TRACKING.
@@ -9,4 +9,4 @@ package dev.rondo.server.command.connection;
  * @param optOut whether to ignore keys that are read right after CLIENT CACHING NO
  * @param noLoop whether to ignore the client's own changes
  */
-record TrackingOptions(long redirect, boolean broadcast, boolean optIn, boolean optOut, boolean noLoop) {}
+public record TrackingOptions(long redirect, boolean broadcast, boolean optIn, boolean optOut, boolean noLoop) {}

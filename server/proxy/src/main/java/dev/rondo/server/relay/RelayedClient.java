@@ -1,9 +1,9 @@
-package dev.rondo.server.transport;
+package dev.rondo.server.relay;
 
 import dev.rondo.membership.Identity;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Origin;
-import dev.rondo.server.transport.proto.TransportProtos.RelayHeader;
+import dev.rondo.server.relay.proto.RelayProtos.ClientSocket;
 import java.util.List;
 
 /**
@@ -11,40 +11,41 @@ import java.util.List;
  *
  * @param via the other node; the transport has authenticated it
  */
-public record RelayedClient(Identity via, RelayHeader header) implements Origin {
+record RelayedClient(Identity via, ClientSocket socket) implements Origin {
 
-    /** Begins the header that describes a client of this node to another one. */
-    public static RelayHeader.Builder headerOf(Connection client) {
-        return RelayHeader.newBuilder()
+    /** Describes a client of this node to another one. */
+    static ClientSocket socketOf(Connection client) {
+        return ClientSocket.newBuilder()
                 .setRemoteAddress(client.remoteAddress())
                 .setLocalAddress(client.localAddress())
                 .setIsLoopback(client.isFromThisHost())
                 .setUsesTls(client.usesTls())
-                .addAllCertificateNames(client.certificateNames());
+                .addAllCertificateNames(client.certificateNames())
+                .build();
     }
 
     @Override
     public String remoteAddress() {
-        return header.getRemoteAddress();
+        return socket.getRemoteAddress();
     }
 
     @Override
     public String localAddress() {
-        return header.getLocalAddress();
+        return socket.getLocalAddress();
     }
 
     @Override
     public boolean isLoopback() {
-        return header.getIsLoopback();
+        return socket.getIsLoopback();
     }
 
     @Override
     public boolean usesTls() {
-        return header.getUsesTls();
+        return socket.getUsesTls();
     }
 
     @Override
     public List<String> certificateNames() {
-        return header.getCertificateNamesList();
+        return socket.getCertificateNamesList();
     }
 }

@@ -1,0 +1,185 @@
+package dev.rondo.server.relay;
+
+import dev.rondo.membership.Identity;
+import dev.rondo.membership.Member;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.commit.WriteProgress;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.net.Connection;
+import dev.rondo.server.relay.proto.RelayProtos.StreamHeader;
+import dev.rondo.server.relay.proto.RelayProtos.SwitchNotice;
+import dev.rondo.server.replicated.Group;
+import dev.rondo.server.replicated.GroupMember;
+import dev.rondo.server.replication.stream.MessageStreams;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the clients of the primary through an orderly switch:
+ *
+ * <ol>
+ *   <li>It tells the other nodes, so that the next primary raises its {@link SwitchBarrier}.
+ *   <li>It halts the epoch, and waits until no request runs and a majority has all writes.
+ *   <li>The group transfers the leadership.
+ *   <li>It gives each session to the node with the client's socket, and tells the others how many to await.
+ * </ol>
+ *
+ * <p>The sessions move last. So if the transfer fails, the clients just go on here. If the second step fails and the
+ * primary changes nevertheless, all connections close. Confined to the thread of the switch.
+ */
+final class OrderlySwitch implements Group.Drain {
+    private static final Logger log = LoggerFactory.getLogger(OrderlySwitch.class);
+
+    /** The least time for running requests, whatever {@code shutdown-timeout} says. */
+    private static final long MIN_DRAIN_MS = 3000;
+
+    /** More than the group needs for a transfer, or to give it up. */
+    private static final long MAX_TRANSFER_MS = 10_000;
+
+    private static final long MAX_MESSAGE_LAG_MS = 1000;
+
+    /** A node that does not confirm a notice in this time takes over no subscribers. */
+    private static final long NOTICE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long MOVE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(SwitchBarrier.MAX_HOLD_MS);
+    private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final NodeRuntime runtime;
+    private final RelayParts parts;
+    private final PrimaryRouter router;
+    private final Group group;
+    private final WriteProgress.Source writes;
+    private final MessageStreams messages;
+    private final Config config;
+    private final List<LoopClients> loops;
+
+    // Of the present switch:
+    private @Nullable Epoch halted;
+    private Set<Long> redirectTargets = Set.of();
+    private boolean mayMove;
+
+    OrderlySwitch(
+            RelayParts parts,
+            Group group,
+            WriteProgress.Source writes,
+            MessageStreams messages,
+            Config config,
+            List<LoopClients> loops) {
+        this.runtime = parts.node().runtime();
+        this.parts = parts;
+        this.router = parts.router();
+        this.group = group;
+        this.writes = writes;
+        this.messages = messages;
+        this.config = config;
+        this.loops = loops;
+    }
+
+    @Override
+    public boolean begin() {
+        router.beginSwitch();
+        router.refresh();
+        while (parts.barrier().isHolding()) { // sessions of the last switch are still on their way
+            runtime.pause(POLL_NS);
+        }
+        long timeoutMs = Math.max(MIN_DRAIN_MS, TimeUnit.SECONDS.toMillis(config.get(Config.SHUTDOWN_TIMEOUT)));
+        if (group.isPrimary()) {
+            tellOthers(SwitchNotice.newBuilder().setTerm(group.term()).setTimeoutMs(timeoutMs + MAX_TRANSFER_MS));
+        }
+        Epoch epoch = router.halt();
+        halted = epoch;
+        long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long deadlineNs = runtime.nanoTime() + timeoutNs;
+        mayMove = epoch != null && bringToRest(epoch, timeoutNs) && awaitMajority(epoch, deadlineNs);
+        return mayMove || !group.isPrimary();
+    }
+
+    private boolean bringToRest(Epoch epoch, long timeoutNs) {
+        Set<Long> targets = ConcurrentHashMap.newKeySet();
+        redirectTargets = targets;
+        return await(
+                loops.stream()
+                        .map(each -> each.ask(loop -> loop.served.bringToRest(epoch, targets))
+                                .thenCompose(atRest -> atRest))
+                        .toList(),
+                timeoutNs);
+    }
+
+    /** Then every later primary has the writes that the sessions have seen, also in mode {@code async}. */
+    private boolean awaitMajority(Epoch epoch, long deadlineNs) {
+        WriteProgress progress = writes.writesSoFar();
+        while (progress != null && router.leads(epoch) && runtime.nanoTime() - deadlineNs < 0) {
+            if (progress.isCommitted() || progress.replicasThatReceived() >= group.quorum() - 1) {
+                return true;
+            }
+            runtime.pause(POLL_NS);
+        }
+        return false;
+    }
+
+    @Override
+    public void end() {
+        Epoch epoch = halted;
+        boolean isSafe = mayMove;
+        halted = null;
+        mayMove = false;
+        boolean goesOn = router.endSwitch(epoch);
+        if (epoch == null) {
+            return;
+        }
+        int awaited = 0;
+        if (goesOn) {
+            loops.forEach(each -> each.execute(loop -> loop.served.resume(epoch)));
+        } else if (isSafe) {
+            awaited = move(epoch);
+        } else {
+            loops.forEach(each -> each.execute(loop -> loop.served.close(epoch)));
+        }
+        tellOthers(SwitchNotice.newBuilder().setTerm(epoch.ownTerm).setAwaited(awaited));
+    }
+
+    /** Returns the number of awaited sessions. Those of a loop that is stuck will come too late, and don't count. */
+    private int move(Epoch epoch) {
+        Set<Long> targets = redirectTargets;
+        // All nodes get published messages. One that is still on its way would reach a subscriber for a second time.
+        Member next = group.primary();
+        boolean subscribersMayMove = next != null && messages.drain(next.id(), MAX_MESSAGE_LAG_MS);
+        List<CompletableFuture<Integer>> counts = loops.stream()
+                .map(each -> each.ask(loop -> loop.served.move(epoch, targets, subscribersMayMove)))
+                .toList();
+        await(counts, MOVE_TIMEOUT_NS);
+        return counts.stream()
+                .mapToInt(count -> count.exceptionally(failure -> 0).getNow(0))
+                .sum();
+    }
+
+    private void tellOthers(SwitchNotice.Builder notice) {
+        byte[] header = StreamHeader.newBuilder().setNotice(notice).build().toByteArray();
+        Connection.unlessStopped(() -> await(
+                group.members().stream()
+                        .map(GroupMember::member)
+                        .filter(each -> !each.id().equals(group.self().id()) && group.hears(each.id()))
+                        .map(each -> parts.links().send(Identity.of(each), header, loops.get(0).loop))
+                        .toList(),
+                NOTICE_TIMEOUT_NS));
+    }
+
+    /** Returns whether all have succeeded in time. */
+    private boolean await(List<? extends CompletableFuture<?>> steps, long timeoutNs) {
+        try {
+            runtime.join(
+                    runtime.orTimeout(CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new)), timeoutNs));
+            return true;
+        } catch (CompletionException e) {
+            log.debug("A step of the switch has not ended in order", e);
+            return false;
+        }
+    }
+}

@@ -4,6 +4,7 @@ import dev.rondo.compat.testkit.ServerProcess;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
+import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.StatefulRedisClusterConnection;
 import io.lettuce.core.cluster.models.partitions.RedisClusterNode.NodeFlag;
 import java.time.Duration;
@@ -19,6 +20,11 @@ interface KeyClient extends AutoCloseable {
     String get(String key);
 
     void set(String key, String value);
+
+    /** False while the client's last look at the cluster found no node for the slot of this key. */
+    default boolean hasNodeFor(String key) {
+        return true;
+    }
 
     @Override
     void close();
@@ -89,6 +95,11 @@ interface KeyClient extends AutoCloseable {
             @Override
             public void set(String key, String value) {
                 connection.sync().set(key, value);
+            }
+
+            @Override
+            public boolean hasNodeFor(String key) {
+                return connection.getPartitions().getMasterBySlot(SlotHash.getSlot(key)) != null;
             }
 
             @Override

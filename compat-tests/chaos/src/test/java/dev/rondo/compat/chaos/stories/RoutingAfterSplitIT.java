@@ -65,6 +65,9 @@ class RoutingAfterSplitIT {
         for (String key : numberedKeys()) {
             oneNodeServesAndTheOthersSendThere(key);
         }
+        // Lettuce of the lone node learns of the missing slots only with its next refresh. No MOVED can tell it.
+        Awaitility.await().atMost(STEERED).until(() -> clients.stream()
+                .allMatch(client -> numberedKeys().stream().allMatch(client::hasNodeFor)));
         for (KeyClient writer : clients) {
             everybodySeesWhatItWrites(writer);
         }

@@ -74,14 +74,19 @@ public final class GroupPlanner {
     }
 
     private void repair() {
-        knownGroups()
-                .filter(this::needsNewPlan)
-                .forEach(group -> layout.assign(group, layout.status(group).voters()));
+        dropImpossiblePlans();
         knownGroups().forEach(group -> {
             fill(group);
             trim(group);
         });
         layout.takers().forEach(this::refill);
+        dropImpossiblePlans(); // above its watermark, a node takes only the groups that lack a voter
+    }
+
+    private void dropImpossiblePlans() {
+        knownGroups()
+                .filter(this::needsNewPlan)
+                .forEach(group -> layout.assign(group, layout.status(group).voters()));
     }
 
     /** Gives a node that votes nowhere yet all groups that still lack a voter, or none of them. */

@@ -66,6 +66,12 @@ class GroupPlacementTest {
         cluster.statuses().forEach(each -> assertEquals(zones(all), zones(each.voters())));
     }
 
+    /** With this seed, an empty node replaces a missing voter and two leaving ones at once. */
+    @Test
+    void aRefillAboveTheWatermarkLeavesNoRoomForOtherGroups() {
+        noSequenceOfEventsCostsAQuorumOrOverfillsANode(-153_853);
+    }
+
     private static String zone(Random random) {
         return "zone" + random.nextInt(3);
     }

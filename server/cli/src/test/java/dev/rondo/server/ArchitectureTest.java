@@ -52,7 +52,7 @@ class ArchitectureTest {
             // core
             List.of("resp", "jvm", "slab"),
             List.of("encoding", "file"),
-            List.of("rdb"),
+            List.of("rdb", "request"),
             List.of("datatype"),
             List.of("memory"),
             List.of("keyspace"),

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The parts of a node's work that {@link Profile} tells apart. Each is known by the beginnings of its frames. */
 enum Stage {
     READ("io/netty/channel/epoll/AbstractEpollStreamChannel$EpollStreamUnsafe.epollInReady"),
-    DECODE("dev/rondo/server/resp/RequestDecoder", "dev/rondo/server/net/RequestBatch"),
+    DECODE("dev/rondo/server/request/RequestDecoder", "dev/rondo/server/net/RequestBatch"),
     GATES("dev/rondo/server/dispatch/"),
     SLOT(
             "dev/rondo/server/command/",

@@ -9,8 +9,8 @@ import static io.netty.handler.codec.http.HttpHeaderNames.CONTENT_TYPE;
 import static io.netty.handler.codec.http.HttpHeaderNames.HOST;
 import static io.netty.handler.codec.http.HttpHeaderNames.ORIGIN;
 
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.ProtocolException;
-import dev.rondo.server.resp.RequestDecoder;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;

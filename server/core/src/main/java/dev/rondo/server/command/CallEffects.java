@@ -2,6 +2,7 @@ package dev.rondo.server.command;
 
 import dev.rondo.server.commit.Changes;
 import dev.rondo.server.commit.DatabaseEffects;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.keyspace.Slot;
@@ -72,8 +73,14 @@ public final class CallEffects {
         isExplicit = true;
         if (!call.isApplying()) {
             budget.countOwn(command);
-            changes.of(home).add(0, DatabaseEffects.of(call.prefix(), command), database);
+            add(home, command, database);
         }
+    }
+
+    private void add(Slot home, byte[][] command, int database) {
+        Effects effects = changes.of(home);
+        effects.borrow(call.borrowed());
+        effects.add(0, DatabaseEffects.of(call.prefix(), command), database);
     }
 
     /** Declares that the changes of the command need not be propagated. */
@@ -164,11 +171,7 @@ public final class CallEffects {
             if (call.isInGroup()) {
                 budget.count(call.arguments());
             }
-            changes.of(call.effectSlot())
-                    .add(
-                            0,
-                            DatabaseEffects.of(call.prefix(), call.arguments()),
-                            call.keyspace().database());
+            add(call.effectSlot(), call.argumentsInPlace(), call.keyspace().database());
         }
     }
 
@@ -185,6 +188,6 @@ public final class CallEffects {
                 && call.callerOrNull() != null
                 && call.spec().is(Flag.WRITE)
                 && call.spec().hasKeys();
-        changes.incomplete(namesItsKeys ? call.arguments() : null);
+        changes.incomplete(namesItsKeys ? call.argumentsInPlace() : null);
     }
 }

@@ -78,6 +78,7 @@ public final class CommandSpec {
     private final Map<String, CommandSpec> subcommands = new LinkedHashMap<>(0);
     private boolean wholeKeyspace;
     private boolean hasSingleKey;
+    private int storedArgument;
     private int argumentsWithSingleKey; // for a command with a list of keys, such as MGET; otherwise 0
     private @Nullable ToIntFunction<byte[][]> otherDatabase;
     private Predicate<byte[][]> maySplit = arguments -> true;
@@ -206,6 +207,20 @@ public final class CommandSpec {
     public CommandSpec keyFlags(Function<byte[][], List<String>> finder) {
         keyFlags = finder;
         return this;
+    }
+
+    /**
+     * Declares the argument that the command stores in its only key. It may then be a {@link BorrowedValue}, and the
+     * command should use {@link Invocation#valueToStore}.
+     */
+    public CommandSpec stores(int index) {
+        storedArgument = index;
+        return this;
+    }
+
+    /** The index that {@link #stores} has got; otherwise 0. */
+    public int storedArgument() {
+        return storedArgument;
     }
 
     /** Sets how the command uses the channels among its arguments. */

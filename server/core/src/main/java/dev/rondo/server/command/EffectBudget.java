@@ -108,7 +108,7 @@ final class EffectBudget {
 
     /** Counts an effect that the command has made up. */
     void countOwn(byte[][] effect) {
-        long bytes = Effects.sizeBytes(effect);
+        long bytes = call.borrowed().sizeOf(effect);
         usedBytes += bytes + effect.length;
         ownBytes += bytes;
         ownEffects++;
@@ -117,6 +117,6 @@ final class EffectBudget {
     /** Whether the command has kept to what it has announced. */
     boolean isKept() {
         return ownEffects <= 1 + announcedEffects
-                && ownBytes <= Effects.sizeBytes(call.arguments()) + WORDS_BYTES + announcedBytes;
+                && ownBytes <= call.borrowed().sizeOf(call.argumentsInPlace()) + WORDS_BYTES + announcedBytes;
     }
 }

@@ -1,10 +1,12 @@
 package dev.rondo.server.command;
 
 import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -24,6 +26,7 @@ public abstract sealed class Invocation permits Call {
     private @Nullable Caller caller;
     private CommandSpec spec;
     private byte[][] arguments;
+    private BorrowedValue borrowed = BorrowedValue.NONE;
     private ReplyWriter reply;
     private Keyspace keyspace;
     private int prefix; // the selected database if all share the keyspace; otherwise 0
@@ -66,6 +69,7 @@ public abstract sealed class Invocation permits Call {
     void askedBy(
             @Nullable Caller newCaller, Keyspace newKeyspace, ReplyWriter newReply, long newNowMs, boolean isReplay) {
         caller = newCaller;
+        borrowed = BorrowedValue.NONE;
         keyspace(newKeyspace);
         reply = newReply;
         nowMs = newNowMs;
@@ -89,6 +93,11 @@ public abstract sealed class Invocation permits Call {
     /** Declares that the next commands belong to a script, or to a transaction with scripts. */
     public void group(CommandGroup newGroup) {
         group = newGroup;
+    }
+
+    /** Sets the argument that the only command of this call lacks. */
+    public void borrow(BorrowedValue value) {
+        borrowed = value;
     }
 
     /** Sets the next command. */
@@ -162,7 +171,26 @@ public abstract sealed class Invocation permits Call {
 
     /** The command's name and arguments. */
     public byte[][] arguments() {
+        return borrowed.fill(arguments);
+    }
+
+    /** As {@link #arguments}, but a {@link #borrowed} one is null, and is not copied. Effects may contain it so. */
+    public byte[][] argumentsInPlace() {
         return arguments;
+    }
+
+    public BorrowedValue borrowed() {
+        return borrowed;
+    }
+
+    public int argumentLength(int index) {
+        return borrowed.lengthOf(arguments[index]);
+    }
+
+    /** An argument as the {@linkplain StringValue value} for one key. */
+    public Object valueToStore(int index) {
+        byte[] argument = arguments[index];
+        return argument == null ? borrowed.forKey() : StringValue.of(argument);
     }
 
     public int count() {
@@ -177,11 +205,12 @@ public abstract sealed class Invocation permits Call {
     }
 
     public byte[] argument(int index) {
-        return arguments[index];
+        byte[] argument = arguments[index];
+        return argument == null ? arguments()[index] : argument;
     }
 
     public long longArgument(int index) {
-        return Arguments.toLong(arguments[index]);
+        return Arguments.toLong(argument(index));
     }
 
     public ReplyWriter reply() {
@@ -325,6 +354,6 @@ public abstract sealed class Invocation permits Call {
      */
     public boolean mayReadAnyKey() {
         return caller == null
-                || anyKey != null && anyKey.mayReadAnyKeyWith(caller, database().number(), spec, arguments);
+                || anyKey != null && anyKey.mayReadAnyKeyWith(caller, database().number(), spec, arguments());
     }
 }

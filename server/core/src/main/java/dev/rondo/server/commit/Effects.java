@@ -1,6 +1,7 @@
 package dev.rondo.server.commit;
 
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.request.BorrowedValue;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +24,7 @@ public final class Effects {
     private byte @Nullable [][] abortedCommand;
     private boolean lost;
     private int size;
+    private BorrowedValue borrowed = BorrowedValue.NONE;
 
     // Most requests have one effect. It is in fields, because they have padding and the arrays don't.
     private byte @Nullable [][] firstCommand;
@@ -55,6 +57,15 @@ public final class Effects {
      */
     public Slot slot() {
         return Objects.requireNonNull(slot);
+    }
+
+    /** Sets the value that a null stands for in the commands. */
+    public void borrow(BorrowedValue value) {
+        borrowed = value;
+    }
+
+    public BorrowedValue borrowed() {
+        return borrowed;
     }
 
     /**
@@ -104,7 +115,7 @@ public final class Effects {
     public long sizeBytes() {
         long bytes = 0;
         for (int i = 0; i < size; i++) {
-            bytes += sizeBytes(command(i));
+            bytes += borrowed.sizeOf(commandInPlace(i));
         }
         return bytes;
     }
@@ -129,6 +140,11 @@ public final class Effects {
 
     /** The name and arguments. They must not be changed. */
     public byte[][] command(int index) {
+        return borrowed.fill(commandInPlace(index));
+    }
+
+    /** As {@link #command}, for encoding it: the {@link #borrowed} argument is null, and is not copied. */
+    public byte[][] commandInPlace(int index) {
         return index == 0 ? Objects.requireNonNull(firstCommand) : commands[index];
     }
 
@@ -160,7 +176,8 @@ public final class Effects {
         return incomplete;
     }
 
-    /** The command that made the effects incomplete, if only its keys can have further changes; otherwise null. */
+    /** The command that made the effects incomplete, if only its keys can have further changes; otherwise null. Its
+     * {@linkplain BorrowedValue value} may be missing. */
     public byte @Nullable [][] abortedCommand() {
         return abortedCommand;
     }
@@ -189,6 +206,7 @@ public final class Effects {
             commands[--size] = null;
         }
         firstCommand = null;
+        borrowed = BorrowedValue.NONE;
         size = 0;
         slot = null;
         stamp = 0;

@@ -3,6 +3,7 @@ package dev.rondo.server.datatype;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.encoding.Packable;
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.encoding.StringValue.RawString;
 import java.lang.invoke.MethodHandles;
@@ -125,7 +126,9 @@ public final class Packing {
 
     /** Packs a value into {@code target}, from {@code at} on. This must be the packing {@link #of} the value. */
     public void write(Object value, byte[] target, int at) {
-        if (this == BYTES || this == RAW) {
+        if (value instanceof StringBytes.Slice slice) {
+            slice.copyTo(target, at);
+        } else if (this == BYTES || this == RAW) {
             byte[] bytes = value instanceof RawString raw ? raw.bytes() : (byte[]) value;
             System.arraycopy(bytes, 0, target, at, bytes.length);
         } else if (this == INTEGER) {

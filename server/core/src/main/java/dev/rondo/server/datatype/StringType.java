@@ -1,5 +1,6 @@
 package dev.rondo.server.datatype;
 
+import dev.rondo.server.encoding.StringBytes;
 import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.encoding.StringValue.RawString;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public enum StringType implements DataType<Object> {
     public @Nullable Packing packing(Object string) {
         if (string instanceof byte[] bytes) {
             return bytes.length <= Packing.MAX_STRING_BYTES ? Packing.BYTES : null;
+        }
+        if (string instanceof StringBytes.Slice slice) {
+            return slice.length() <= Packing.MAX_STRING_BYTES ? Packing.BYTES : null;
         }
         if (string instanceof RawString raw) {
             return raw.bytes().length <= Packing.MAX_STRING_BYTES ? Packing.RAW : null;

@@ -80,6 +80,16 @@ public final class ChunkedString extends StringBytes {
         return index - chunkAt(index) * chunkBytes(length);
     }
 
+    @Override
+    public int copyTo(byte[] target, int offset) {
+        int chunkBytes = chunkBytes(length());
+        for (int chunk = 0, done = 0, count; done < length; chunk++, done += count) {
+            count = Math.min(chunkBytes, length - done);
+            System.arraycopy(chunks[chunk], 0, target, offset + done, count);
+        }
+        return offset + length;
+    }
+
     // ---- growing ----
 
     public void append(StringBytes more, ChunkPool pool) {

@@ -93,17 +93,21 @@ public abstract sealed class StringBytes permits StringBytes.Slice, ChunkedStrin
         return isEqual;
     }
 
+    /** Copies all bytes to an offset, and returns the offset behind them. */
+    public abstract int copyTo(byte[] target, int offset);
+
     /** A copy of all bytes. */
     public final byte[] toByteArray() {
         byte[] copy = new byte[length()];
-        read(0, copy);
+        copyTo(copy, 0);
         return copy;
     }
 
     /** Writes the bytes {@code [from..to)} as a bulk string. Later changes do not affect the reply. */
     public abstract void reply(ReplyWriter reply, int from, int to);
 
-    static final class Slice extends StringBytes {
+    /** A part of one array. */
+    public static final class Slice extends StringBytes {
         private final byte[] array;
         private final int start;
         private final int length;
@@ -132,6 +136,12 @@ public abstract sealed class StringBytes permits StringBytes.Slice, ChunkedStrin
         @Override
         public int offsetAt(int index) {
             return start + Objects.checkIndex(index, length);
+        }
+
+        @Override
+        public int copyTo(byte[] target, int offset) {
+            System.arraycopy(array, start, target, offset, length);
+            return offset + length;
         }
 
         @Override

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>a {@link ChunkedString}: "raw"; valid only until its key changes, unless it is a {@link #copy}
  * </ul>
  *
- * <p>Parameters named {@code string} accept all four. Pure functions.
+ * <p>Parameters named {@code string} accept all four. A slot also accepts a {@link StringBytes.Slice} that is too long
+ * for "int" and "embstr", and copies it. Pure functions.
  */
 public final class StringValue {
     public static final int MAX_EMBEDDED_BYTES = 41;
@@ -75,7 +76,7 @@ public final class StringValue {
         if (string instanceof Long number) {
             return StringBytes.of(Ascii.decimal(number));
         }
-        return string instanceof byte[] bytes ? StringBytes.of(bytes) : (ChunkedString) string;
+        return string instanceof byte[] bytes ? StringBytes.of(bytes) : (StringBytes) string;
     }
 
     /** The digest that DIGEST returns: the XXH3 hash of the bytes as 16 hexadecimal digits in lower case. */
@@ -113,10 +114,18 @@ public final class StringValue {
 
     /** The form in which a slot keeps a value of any type: chunks for a long string, otherwise the value itself. */
     public static Object stored(Object value, ChunkPool pool) {
+        if (value instanceof StringBytes.Slice slice) {
+            return slice.length() > MAX_PACKED_BYTES ? padded(slice, slice.length(), pool) : slice;
+        }
         Object content = value instanceof RawString raw ? raw.bytes : value;
         return content instanceof byte[] bytes && bytes.length > MAX_PACKED_BYTES
                 ? padded(StringBytes.of(bytes), bytes.length, pool)
                 : value;
+    }
+
+    /** A value of any type that may be kept as an object. A slice is copied, because its array will change. */
+    public static Object owned(Object value) {
+        return value instanceof StringBytes.Slice slice ? slice.toByteArray() : value;
     }
 
     /** Called when a key has lost a value of any type. A string in chunks can't be used afterwards. */

@@ -201,14 +201,17 @@ public final class Entry {
     }
 
     /** Replaces a packed string by one of the same length. Returns false, and does nothing, for any other value. */
-    boolean overwrite(byte[] string) {
+    boolean overwrite(Object value) {
+        if (!(value instanceof byte[] || value instanceof StringBytes.Slice)) {
+            return false;
+        }
         int shape = shape();
         if (RecordLayout.form(shape) != Packing.BYTES.id()
-                || RecordLayout.valueBytes(shape) != string.length
+                || RecordLayout.valueBytes(shape) != StringValue.length(value)
                 || RecordLayout.isRemoved(shape)) {
             return false;
         }
-        System.arraycopy(string, 0, slab, valueStart(shape), string.length);
+        Packing.BYTES.write(value, slab, valueStart(shape));
         return true;
     }
 

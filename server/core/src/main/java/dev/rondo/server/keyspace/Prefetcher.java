@@ -56,7 +56,8 @@ public final class Prefetcher {
     /** The argument that is the first key in most commands; null if there is none, or if it is long. */
     private static byte @Nullable [] probableKey(byte[][] request) {
         int first = request.length > KEYS_OF_SCRIPT && runsScript(request[0]) ? KEYS_OF_SCRIPT : 1;
-        return request.length > first && request[first].length <= MAX_KEY_BYTES ? request[first] : null;
+        byte[] key = request.length > first ? request[first] : null; // also null if it is borrowed
+        return key != null && key.length <= MAX_KEY_BYTES ? key : null;
     }
 
     /** Whether the name begins like EVAL or FCALL. No other command does. */

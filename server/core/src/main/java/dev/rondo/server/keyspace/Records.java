@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.datatype.Packing;
 import dev.rondo.server.datatype.Value;
+import dev.rondo.server.encoding.StringValue;
 import dev.rondo.server.keyspace.ValueObjects.LongKey;
 import dev.rondo.server.slab.Slabs;
 import java.util.Arrays;
@@ -102,8 +103,9 @@ final class Records {
     Entry add(byte[] key, int hash, Object value) {
         boolean isLong = key.length > RecordLayout.MAX_KEY_BYTES;
         byte[] inRecord = isLong ? NO_KEY : key;
-        Object content = isLong ? new LongKey(key.clone(), value) : value;
         Packing packing = isLong || value instanceof Value ? null : packingOf(key.length, value);
+        Object kept = packing == null ? StringValue.owned(value) : value;
+        Object content = isLong ? new LongKey(key.clone(), kept) : kept;
         int valueBytes = prepare(content, packing);
         table.makeRoom(hash);
         long handle = slabs.allocate(RecordLayout.length(inRecord.length, valueBytes), owner);
@@ -135,9 +137,10 @@ final class Records {
     void setValue(Entry entry, Object value) {
         int shape = entry.shape();
         if (RecordLayout.form(shape) == RecordLayout.LONG_KEY) {
-            store(entry, new LongKey(entry.array(), value), null);
+            store(entry, new LongKey(entry.array(), StringValue.owned(value)), null);
         } else {
-            store(entry, value, value instanceof Value ? null : packingOf(RecordLayout.keyBytes(shape), value));
+            Packing packing = value instanceof Value ? null : packingOf(RecordLayout.keyBytes(shape), value);
+            store(entry, packing == null ? StringValue.owned(value) : value, packing);
         }
     }
 

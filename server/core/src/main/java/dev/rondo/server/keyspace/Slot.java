@@ -398,7 +398,7 @@ public final class Slot extends ReservableLock {
     /** Replaces the value and keeps the expiry. */
     public void setValue(Entry entry, Object value) {
         keepInViews(entry);
-        if (value instanceof byte[] string && entry.overwrite(string)) {
+        if (entry.overwrite(value)) {
             return; // nothing that the slot counts has changed
         }
         Object old = entry.unpacked();

@@ -16,7 +16,7 @@ public final class ProtocolException extends Exception {
     }
 
     /** For a well-formed request that is larger than a client may send. */
-    static ProtocolException tooLarge() {
+    public static ProtocolException tooLarge() {
         return new ProtocolException("too big request", true);
     }
 

@@ -1,6 +1,6 @@
 /**
- * The Redis serialization protocol (RESP2 and RESP3): bytes to requests, replies to bytes. This package has no network
- * code and no shared state.
+ * The Redis serialization protocol (RESP2 and RESP3): its words, numbers and replies. This package has no network code
+ * and no shared state.
  */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.resp;

@@ -10,7 +10,6 @@ import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.SlotUse;
 import dev.rondo.server.commit.CommitMode;
-import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotTransactions;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.keyspace.Databases;
@@ -92,16 +91,16 @@ final class Admission {
     }
 
     /** Evicts keys, which takes time. No slot may be locked. */
-    void makeRoom(CommandSpec spec, byte[][] arguments) {
+    void makeRoom(CommandSpec spec, long argumentBytes) {
         if (spec.hasKeys() && !spec.is(Flag.READONLY)) { // scripts too
-            evictor.keepPace(Effects.sizeBytes(arguments));
+            evictor.keepPace(argumentBytes);
         }
         outOfMemory = !evictor.makeRoom() || memory.isAllowanceUsedUp();
     }
 
     /** See {@link AllowanceGate#holdsBack}. */
-    boolean awaitsAllowance(Client client, CommandSpec spec, byte[][] arguments) {
-        return allowance.holdsBack(client, spec, arguments);
+    boolean awaitsAllowance(Client client, CommandSpec spec, byte[][] arguments, long argumentBytes) {
+        return allowance.holdsBack(client, spec, arguments, argumentBytes);
     }
 
     /** Whether memory was exhausted for the present request, here or on a replica, also after any eviction. */
@@ -229,11 +228,11 @@ final class Admission {
     }
 
     /** The error for a write that is too large, alone or with those of its transaction; null if it may run. */
-    @Nullable String refusalOfSize(Client client, CommandSpec spec, byte[][] arguments) {
+    @Nullable String refusalOfSize(Client client, CommandSpec spec, long argumentBytes) {
         if (!spec.is(Flag.WRITE)) {
             return null;
         }
-        long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
+        long bytes = client.transaction().argumentBytes() + argumentBytes;
         long most = commitMode.maxRequestBytes();
         if (bytes > most) {
             return "ERR In this commit mode, a write or a transaction can have up to " + most

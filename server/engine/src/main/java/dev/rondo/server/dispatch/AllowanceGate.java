@@ -4,7 +4,6 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.commit.Effects;
 import dev.rondo.server.eviction.Evictor;
 import dev.rondo.server.memory.MemoryLimits;
 import dev.rondo.server.memory.MemoryPolicy;
@@ -47,10 +46,10 @@ final class AllowanceGate {
      *
      * @return whether the client is suspended, and the request will pass all gates again
      */
-    boolean holdsBack(Client client, CommandSpec spec, byte[][] arguments) {
+    boolean holdsBack(Client client, CommandSpec spec, byte[][] arguments, long argumentBytes) {
         boolean needsMemory = needsMemory(client, spec);
         boolean waits = (needsMemory || spec.is(Flag.WRITE)) && memory.mayAwaitMeasurement()
-                || needsMemory && awaitsAllowance(client, arguments);
+                || needsMemory && awaitsAllowance(client, argumentBytes);
         if (waits) {
             Connection connection = client.connection();
             Future<?> retry =
@@ -60,8 +59,8 @@ final class AllowanceGate {
         return waits;
     }
 
-    private boolean awaitsAllowance(Client client, byte[][] arguments) {
-        long bytes = client.transaction().argumentBytes() + Effects.sizeBytes(arguments);
+    private boolean awaitsAllowance(Client client, long argumentBytes) {
+        long bytes = client.transaction().argumentBytes() + argumentBytes;
         long nowNs = runtime.nanoTime();
         if (client.request().lacksAllowanceSinceNs() == 0) {
             if (!memory.mayAwaitAllowance(bytes)) {

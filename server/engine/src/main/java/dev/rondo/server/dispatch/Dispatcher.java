@@ -23,6 +23,7 @@ import dev.rondo.server.command.KeyspacePass;
 import dev.rondo.server.command.SlotParkedException;
 import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.dispatch.Admission.Verdict;
+import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.KeySlot;
@@ -32,6 +33,7 @@ import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
@@ -75,6 +77,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     private final CrossSlotRunner crossSlots;
     private final ScriptStarter scripts;
     private final RequestOrder order;
+    private BorrowedValue borrowed = BorrowedValue.NONE; // of the present request
     private RequestInterceptor interceptor = RequestInterceptor.NONE;
     private FormerSlotInterceptor formerSlots = FormerSlotInterceptor.NONE;
 
@@ -170,6 +173,11 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
     }
 
     @Override
+    public ChunkPool chunks() {
+        return databases.memory().allocator().chunks();
+    }
+
+    @Override
     public void beginBatch() {
         execution.beginBatch(node.clock().nowMs());
         if (databases.tracking().isOverfull()) {
@@ -233,6 +241,27 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         node.clients().closed(client);
         if (!client.request().isOnScriptThread()) { // otherwise the script could subscribe the client after this
             client.release();
+        }
+    }
+
+    /** Leaves the value where it is if the command stores just that, and runs at once. */
+    @Override
+    public void request(Connection connection, byte[][] arguments, BorrowedValue value, ReplyWriter reply) {
+        CommandSpec spec = commands.find(arguments[0]);
+        if (spec == null
+                || spec.storedArgument() != value.index()
+                || Client.of(connection).isInTransaction()) {
+            request(connection, value.wholeRequest(arguments), reply);
+            return;
+        }
+        borrowed = value;
+        try {
+            request(connection, arguments, reply);
+        } finally {
+            borrowed = BorrowedValue.NONE;
+        }
+        if (connection.isSuspended()) {
+            value.fill(arguments); // the request comes again, in a later task of this event loop
         }
     }
 
@@ -491,12 +520,13 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
 
     /** Makes room for a request, or lets it wait for room. A small write without room is refused by a later gate. */
     private Verdict admitToMemory(Client client, CommandSpec spec, byte[][] arguments, ReplyWriter reply) {
+        long bytes = borrowed.sizeOf(arguments);
         if (admission.needsRoom()) {
-            admission.makeRoom(spec, arguments);
+            admission.makeRoom(spec, bytes);
         }
-        String tooLarge = admission.refusalOfSize(client, spec, arguments);
+        String tooLarge = admission.refusalOfSize(client, spec, bytes);
         if (admission.isOutOfMemory() || Errors.OUT_OF_MEMORY.equals(tooLarge)) {
-            if (admission.awaitsAllowance(client, spec, arguments)) {
+            if (admission.awaitsAllowance(client, spec, arguments, bytes)) {
                 return Verdict.SUSPENDED;
             }
         } else if (client.request().lacksAllowanceSinceNs() != 0 && AllowanceGate.needsMemory(client, spec)) {
@@ -561,6 +591,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             long beginNs = runtime.nanoTime();
             if (admission.admit(client, spec, slot, arguments, reply, beginNs) == Verdict.RUNS) {
                 call.locked(slot, slot);
+                call.borrow(borrowed);
                 execution.runAndCommit(spec, arguments, beginNs);
                 if (slot.listeners().hasTouchedQueues()) {
                     waits.serve(slot, execution.nowMs());

@@ -19,8 +19,9 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.RetryCommandException;
 import dev.rondo.server.dispatch.observer.Observers;
 import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.request.BorrowedValue;
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.resp.RequestDecoder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,9 +154,10 @@ final class Execution {
         }
         try {
             Client client = Client.orNull(call);
-            count(client, spec, arguments, tookNs, reply);
+            count(client, spec, arguments, call.borrowed(), tookNs, reply);
             if (client != null && !call.isInScript()) {
-                observers.served(client, call.keyspace(), spec, arguments, tookNs, reply.size() - replyStart);
+                observers.served(
+                        client, call.keyspace(), spec, arguments, call.borrowed(), tookNs, reply.size() - replyStart);
             }
         } catch (RuntimeException | Error e) {
             Guard.tell(log, "A command can't be counted", e);
@@ -177,7 +179,13 @@ final class Execution {
     }
 
     /** Counts a finished command, and its error if there is one. Its reply must be the last thing in {@code reply}. */
-    private void count(@Nullable Client client, CommandSpec spec, byte[][] arguments, long tookNs, ReplyWriter reply) {
+    private void count(
+            @Nullable Client client,
+            CommandSpec spec,
+            byte[][] arguments,
+            BorrowedValue value,
+            long tookNs,
+            ReplyWriter reply) {
         int id = spec.id();
         stats.processed++;
         stats.countCall(id, tookNs);
@@ -188,7 +196,7 @@ final class Execution {
             stats.countFailure(id);
             countError(reply);
         }
-        observers.took(client, spec, arguments, tookNs);
+        observers.took(client, spec, arguments, value, tookNs);
     }
 
     /** Counts a command that is answered later than it ran. Its reply begins at {@code replyStart}. */
@@ -197,13 +205,14 @@ final class Execution {
             stats.countRejection(late.spec().id());
         } else {
             Client client = Client.of(late.caller());
-            count(client, late.spec(), late.arguments(), late.tookNs(), reply);
+            count(client, late.spec(), late.arguments(), BorrowedValue.NONE, late.tookNs(), reply);
             stats.elsewhereNs += late.elsewhereNs();
             observers.served(
                     client,
                     databases.get(client.options().database()),
                     late.spec(),
                     late.arguments(),
+                    BorrowedValue.NONE,
                     late.tookNs(),
                     reply.size() - replyStart);
         }

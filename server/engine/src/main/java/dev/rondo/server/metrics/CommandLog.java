@@ -1,9 +1,10 @@
 package dev.rondo.server.metrics;
 
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
@@ -53,18 +54,20 @@ public final class CommandLog {
         maxBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
     }
 
-    public synchronized void add(long second, long cost, byte[][] arguments, String address, String name) {
-        entries.addFirst(new Entry(nextId++, second, cost, cut(arguments), address, name));
+    /** @param value the argument that {@code arguments} lacks */
+    public synchronized void add(
+            long second, long cost, byte[][] arguments, BorrowedValue value, String address, String name) {
+        entries.addFirst(new Entry(nextId++, second, cost, cut(arguments, value), address, name));
         while (entries.size() > maxLength) {
             entries.removeLast();
         }
     }
 
-    private List<byte[]> cut(byte[][] arguments) {
+    private List<byte[]> cut(byte[][] arguments, BorrowedValue value) {
         List<byte[]> kept = new ArrayList<>();
         int most = arguments.length > maxArguments ? maxArguments - 1 : arguments.length;
         for (int i = 0; i < most; i++) {
-            kept.add(cut(arguments[i]));
+            kept.add(cut(value.bytesOf(arguments[i])));
         }
         if (most < arguments.length) {
             kept.add(Ascii.bytes("... (" + (arguments.length - most) + " more arguments)"));
@@ -72,12 +75,13 @@ public final class CommandLog {
         return kept;
     }
 
-    private byte[] cut(byte[] argument) {
-        if (argument.length <= maxBytes) {
-            return argument;
+    private byte[] cut(StringBytes argument) {
+        if (argument.length() <= maxBytes) {
+            return argument.toByteArray();
         }
-        byte[] rest = Ascii.bytes("... (" + (argument.length - maxBytes) + " more bytes)");
-        byte[] kept = Arrays.copyOf(argument, maxBytes + rest.length);
+        byte[] rest = Ascii.bytes("... (" + (argument.length() - maxBytes) + " more bytes)");
+        byte[] kept = new byte[maxBytes + rest.length];
+        argument.read(0, kept);
         System.arraycopy(rest, 0, kept, maxBytes, rest.length);
         return kept;
     }

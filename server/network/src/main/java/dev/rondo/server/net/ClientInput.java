@@ -1,9 +1,10 @@
 package dev.rondo.server.net;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.request.BorrowedValue;
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.ProtocolException;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.resp.RequestDecoder;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -59,6 +60,7 @@ final class ClientInput {
         this.listener = listener;
         this.worker = worker;
         decoder.budget(worker.handler.budget());
+        decoder.borrows(worker.handler.chunks());
     }
 
     /** Until the client has authenticated, only small requests are accepted, and nothing is read ahead. */
@@ -86,6 +88,7 @@ final class ClientInput {
             bytes.release();
         }
         take(input, received);
+        worker.inputUsed(received);
     }
 
     /** Called when the socket has nothing more to read for now. */
@@ -244,7 +247,12 @@ final class ClientInput {
     private boolean answer(RequestBatch batch, ReplyWriter reply) throws ProtocolException {
         for (int i = 0; i < batch.size(); i++) {
             byte[][] request = connection.renamed().fromClient(batch.requests().get(i));
-            worker.handler.request(connection, request, reply);
+            BorrowedValue value = batch.value(i);
+            if (value == BorrowedValue.NONE) {
+                worker.handler.request(connection, request, reply);
+            } else {
+                worker.handler.request(connection, request, value, reply);
+            }
             requests++;
             if (reply.size() >= ClientOutput.SPILL_BYTES) {
                 connection.send(reply);

@@ -520,8 +520,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     void countIfSuspended(byte[][] request) {
         if (suspended) {
             long bytes = 0;
-            for (byte[] argument : request) {
-                bytes += WAITING_ARGUMENT_BYTES + argument.length;
+            for (byte[] argument : request) { // null if there was no room for a borrowed one
+                bytes += WAITING_ARGUMENT_BYTES + (argument == null ? 0 : argument.length);
             }
             suspendedBytes(bytes > SMALL_REQUEST_BYTES ? bytes : 0);
         }

@@ -1,7 +1,8 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.request.BorrowedValue;
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.ProtocolException;
-import dev.rondo.server.resp.RequestDecoder;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ final class RequestBatch {
     static final int MAX_REQUESTS = 32;
 
     private final List<byte[][]> requests = new ArrayList<>(MAX_REQUESTS);
+    private final BorrowedValue[] values = new BorrowedValue[MAX_REQUESTS];
     private final int[] ends = new int[MAX_REQUESTS];
     private @Nullable ProtocolException failure;
 
@@ -36,6 +38,7 @@ final class RequestBatch {
                     break;
                 }
                 ends[size()] = decoder.position();
+                values[size()] = decoder.takeValue();
                 requests.add(request);
             }
         } catch (ProtocolException e) {
@@ -52,12 +55,20 @@ final class RequestBatch {
     }
 
     void clear() {
+        for (int i = 0; i < size(); i++) {
+            values[i].end();
+        }
         requests.clear();
         failure = null;
     }
 
     List<byte[][]> requests() {
         return requests;
+    }
+
+    /** The argument that the request at {@code index} lacks. */
+    BorrowedValue value(int index) {
+        return values[index];
     }
 
     /** Stops after the request at {@code index}. The decoder continues there later. */

@@ -1,5 +1,7 @@
 package dev.rondo.server.net;
 
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
@@ -15,12 +17,17 @@ public interface RequestHandler {
         return null;
     }
 
+    /** The pool for the chunks of long arguments. */
+    default ChunkPool chunks() {
+        return ChunkPool.NONE;
+    }
+
     /** Called before each batch of requests. */
     default void beginBatch() {}
 
     /**
      * Announces the next requests of one client, so that the handler can look ahead. A request may be announced again,
-     * or never follow. The handler must not keep the list.
+     * or never follow. The handler must not keep the list. A {@link BorrowedValue} is null in it.
      */
     default void upcoming(Connection connection, List<byte[][]> requests) {}
 
@@ -30,6 +37,11 @@ public interface RequestHandler {
      * @param arguments the command's name and arguments, never empty; the handler may keep the arrays
      */
     void request(Connection connection, byte[][] arguments, ReplyWriter reply);
+
+    /** The same for a request that lacks an argument. A handler that keeps the request must fill it in. */
+    default void request(Connection connection, byte[][] arguments, BorrowedValue value, ReplyWriter reply) {
+        request(connection, value.wholeRequest(arguments), reply);
+    }
 
     /**
      * Takes the replies written since the last call (or since {@link #beginBatch}) if they may not be sent yet. The

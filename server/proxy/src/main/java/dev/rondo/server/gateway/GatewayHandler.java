@@ -15,6 +15,7 @@ import dev.rondo.server.command.ScanOptions;
 import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.RequestOrder;
+import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
@@ -126,6 +127,11 @@ final class GatewayHandler implements RequestHandler {
     @Override
     public MemoryBudget budget() {
         return local.budget();
+    }
+
+    @Override
+    public ChunkPool chunks() {
+        return local.chunks();
     }
 
     @Override

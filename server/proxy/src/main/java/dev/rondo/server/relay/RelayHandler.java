@@ -6,10 +6,12 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.dispatch.Dispatcher;
+import dev.rondo.server.encoding.ChunkPool;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Handoff;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.List;
@@ -62,6 +64,16 @@ final class RelayHandler implements RequestHandler {
             client.options().becomesLocal();
         }
         return client;
+    }
+
+    @Override
+    public void request(Connection connection, byte[][] arguments, BorrowedValue value, ReplyWriter reply) {
+        ServedClient served = loopOf(connection).served.find(connection);
+        if (served != null && !served.epoch.isHalted() && router.leads(served.epoch)) {
+            dispatcher.request(connection, arguments, value, reply);
+        } else {
+            request(connection, value.wholeRequest(arguments), reply);
+        }
     }
 
     @Override
@@ -136,6 +148,11 @@ final class RelayHandler implements RequestHandler {
     @Override
     public MemoryBudget budget() {
         return dispatcher.budget();
+    }
+
+    @Override
+    public ChunkPool chunks() {
+        return dispatcher.chunks();
     }
 
     @Override

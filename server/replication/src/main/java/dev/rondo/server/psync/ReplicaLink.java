@@ -2,9 +2,9 @@ package dev.rondo.server.psync;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.net.Endpoint;
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
-import dev.rondo.server.resp.RequestDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

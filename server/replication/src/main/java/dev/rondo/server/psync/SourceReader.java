@@ -1,7 +1,8 @@
 package dev.rondo.server.psync;
 
+import dev.rondo.server.request.BorrowedValue;
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.Ascii;
-import dev.rondo.server.resp.RequestDecoder;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -98,7 +99,7 @@ final class SourceReader {
         roomBytes = maxTransactionBytes;
         do {
             SourceCommand command = new SourceCommand(database, arguments());
-            offset += RequestDecoder.sizeOf(command.arguments());
+            offset += RequestDecoder.sizeOf(command.arguments(), BorrowedValue.NONE);
             switch (command.name()) {
                 case "MULTI" -> isInTransaction = true;
                 case "EXEC" -> isInTransaction = false;

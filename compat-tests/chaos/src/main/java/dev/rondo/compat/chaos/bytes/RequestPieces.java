@@ -1,8 +1,8 @@
 package dev.rondo.compat.chaos.bytes;
 
+import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ProtocolException;
-import dev.rondo.server.resp.RequestDecoder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

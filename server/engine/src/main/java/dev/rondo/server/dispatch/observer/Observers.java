@@ -9,7 +9,8 @@ import dev.rondo.server.command.Flag;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.metrics.CommandLog;
 import dev.rondo.server.metrics.LatencyMonitor;
-import dev.rondo.server.resp.RequestDecoder;
+import dev.rondo.server.request.BorrowedValue;
+import dev.rondo.server.request.RequestDecoder;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
@@ -109,9 +110,9 @@ public final class Observers {
     }
 
     /** Called after each command, including those of scripts. {@code client} is null if the command has no client. */
-    public void took(@Nullable Client client, CommandSpec spec, byte[][] arguments, long tookNs) {
+    public void took(@Nullable Client client, CommandSpec spec, byte[][] arguments, BorrowedValue value, long tookNs) {
         if (tookNs >= minNs) {
-            note(client, spec, arguments, tookNs);
+            note(client, spec, arguments, value, tookNs);
         }
     }
 
@@ -120,27 +121,29 @@ public final class Observers {
      * script.
      */
     public void served(
-            Client client, Keyspace keyspace, CommandSpec spec, byte[][] arguments, long tookNs, long replyBytes) {
-        if (replyBytes < largeReplyBytes && !load.isOn() && !mayBeLarge(arguments)) {
+            Client client,
+            Keyspace keyspace,
+            CommandSpec spec,
+            byte[][] arguments,
+            BorrowedValue value,
+            long tookNs,
+            long replyBytes) {
+        if (replyBytes < largeReplyBytes && !load.isOn() && !mayBeLarge(arguments, value)) {
             return;
         }
-        long requestBytes = RequestDecoder.sizeOf(arguments);
+        long requestBytes = RequestDecoder.sizeOf(arguments, value);
         if (requestBytes >= largeRequestBytes) {
-            log(CommandLog.Kind.LARGE_REQUEST, client, spec, arguments, requestBytes);
+            log(CommandLog.Kind.LARGE_REQUEST, client, spec, arguments, value, requestBytes);
         }
         if (replyBytes >= largeReplyBytes) {
-            log(CommandLog.Kind.LARGE_REPLY, client, spec, arguments, replyBytes);
+            log(CommandLog.Kind.LARGE_REPLY, client, spec, arguments, value, replyBytes);
         }
         load.add(keyspace, spec, arguments, tookNs, requestBytes, replyBytes);
     }
 
     /** A quick look, without the exact lengths of the headers. */
-    private boolean mayBeLarge(byte[][] arguments) {
-        long bytes = 0;
-        for (byte[] argument : arguments) {
-            bytes += MAX_HEADER_BYTES + argument.length;
-        }
-        return bytes + MAX_HEADER_BYTES >= largeRequestBytes;
+    private boolean mayBeLarge(byte[][] arguments, BorrowedValue value) {
+        return value.sizeOf(arguments) + MAX_HEADER_BYTES * (arguments.length + 1L) >= largeRequestBytes;
     }
 
     /**
@@ -154,14 +157,18 @@ public final class Observers {
             int database =
                     inScript ? call.database().number() : client.options().database();
             try {
-                monitors.show(clock.nowMicros(), database, origin, spec.redacted(arguments));
+                monitors.show(
+                        clock.nowMicros(),
+                        database,
+                        origin,
+                        spec.redacted(call.borrowed().fill(arguments)));
             } catch (RuntimeException | Error e) {
                 monitors.disconnectAll(e);
             }
         }
     }
 
-    private void note(@Nullable Client client, CommandSpec spec, byte[][] arguments, long tookNs) {
+    private void note(@Nullable Client client, CommandSpec spec, byte[][] arguments, BorrowedValue value, long tookNs) {
         long second = clock.nowMs() / 1000;
         long threshold = thresholdMs;
         long tookMs = TimeUnit.NANOSECONDS.toMillis(tookNs);
@@ -169,17 +176,19 @@ public final class Observers {
             latency.add(spec.is(Flag.FAST) ? "fast-command" : "command", second, tookMs);
         }
         if (tookNs >= slowNs && client != null) {
-            log(CommandLog.Kind.SLOW, client, spec, arguments, TimeUnit.NANOSECONDS.toMicros(tookNs));
+            log(CommandLog.Kind.SLOW, client, spec, arguments, value, TimeUnit.NANOSECONDS.toMicros(tookNs));
         }
     }
 
-    private void log(CommandLog.Kind kind, Client client, CommandSpec spec, byte[][] arguments, long cost) {
+    private void log(
+            CommandLog.Kind kind, Client client, CommandSpec spec, byte[][] arguments, BorrowedValue value, long cost) {
         if (!spec.is(Flag.SKIP_SLOWLOG)) {
             log(kind)
                     .add(
                             clock.nowMs() / 1000,
                             cost,
                             spec.redacted(arguments),
+                            value,
                             client.origin().address(),
                             client.origin().name());
         }

@@ -13,6 +13,7 @@ import dev.rondo.server.persistence.aof.file.AofWriter;
 import dev.rondo.server.persistence.aof.file.FsyncPolicy;
 import dev.rondo.server.persistence.snapshot.BaseListener;
 import dev.rondo.server.persistence.snapshot.SnapshotWriter;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -111,7 +112,12 @@ public final class Aof implements AofJournal.Target {
 
         @Override
         public byte[][] command(int index) {
-            return effects.command(index);
+            return effects.commandInPlace(index);
+        }
+
+        @Override
+        public BorrowedValue borrowed() {
+            return effects.borrowed();
         }
     }
 

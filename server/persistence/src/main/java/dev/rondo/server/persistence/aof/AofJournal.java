@@ -16,6 +16,7 @@ import dev.rondo.server.persistence.aof.file.AofUnit;
 import dev.rondo.server.persistence.aof.file.SlotAnnotation;
 import dev.rondo.server.persistence.snapshot.BaseListener;
 import dev.rondo.server.rdb.DumpPayload;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
@@ -423,12 +424,17 @@ public final class AofJournal implements Journal, BaseListener {
 
         @Override
         public int database(int index) {
-            return DatabaseEffects.databaseOf(effects.command(index));
+            return DatabaseEffects.databaseOf(effects.commandInPlace(index));
         }
 
         @Override
         public byte[][] command(int index) {
-            return DatabaseEffects.commandOf(effects.command(index));
+            return DatabaseEffects.commandOf(effects.commandInPlace(index));
+        }
+
+        @Override
+        public BorrowedValue borrowed() {
+            return effects.borrowed();
         }
 
         @Override

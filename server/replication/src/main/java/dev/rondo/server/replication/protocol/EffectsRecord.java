@@ -44,12 +44,13 @@ public record EffectsRecord(int slot, long sequence, long version, long nowMs, L
                 + Varints.sizeOf(nowMs)
                 + Varints.sizeOf(effects.size());
         for (int i = 0; i < effects.size(); i++) {
-            byte[][] command = effects.command(i);
+            byte[][] command = effects.commandInPlace(i);
             size += Varints.sizeOf(effects.database(i));
             size += Varints.sizeOf(position.lastVersion() - effects.version(i));
             size += Varints.sizeOf(command.length);
             for (byte[] argument : command) {
-                size += (long) Varints.sizeOf(argument.length) + argument.length;
+                int length = effects.borrowed().lengthOf(argument);
+                size += (long) Varints.sizeOf(length) + length;
             }
         }
         return Math.toIntExact(size);
@@ -64,14 +65,13 @@ public record EffectsRecord(int slot, long sequence, long version, long nowMs, L
         at = Varints.write(array, at, nowMs);
         at = Varints.write(array, at, effects.size());
         for (int i = 0; i < effects.size(); i++) {
-            byte[][] command = effects.command(i);
+            byte[][] command = effects.commandInPlace(i);
             at = Varints.write(array, at, effects.database(i));
             at = Varints.write(array, at, position.lastVersion() - effects.version(i));
             at = Varints.write(array, at, command.length);
             for (byte[] argument : command) {
-                at = Varints.write(array, at, argument.length);
-                System.arraycopy(argument, 0, array, at, argument.length);
-                at += argument.length;
+                at = Varints.write(array, at, effects.borrowed().lengthOf(argument));
+                at = effects.borrowed().copy(argument, array, at);
             }
         }
     }

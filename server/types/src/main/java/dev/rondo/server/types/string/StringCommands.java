@@ -45,21 +45,25 @@ final class StringCommands {
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "RW", "access", "update", "variable_flags")
                         .keyFlags(StringCommands::setFlags)
+                        .stores(2)
                         .runs(StringCommands::set),
                 command("setnx", 3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "OW", "insert")
+                        .stores(2)
                         .runs(StringCommands::setNx),
                 command("setex", 4)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "OW", "update")
+                        .stores(3)
                         .runs(call -> setEx(call, true)),
                 command("psetex", 4)
                         .flags(Flag.WRITE, Flag.DENYOOM)
                         .acl(Category.STRING)
                         .keys(1, 1, 1, "OW", "update")
+                        .stores(3)
                         .runs(call -> setEx(call, false)),
                 command("getset", 3)
                         .flags(Flag.WRITE, Flag.DENYOOM, Flag.FAST)
@@ -122,18 +126,18 @@ final class StringCommands {
     }
 
     private static void set(Call call) {
-        call.memory().requireRoomToCopy(call.argument(2).length);
+        call.memory().requireRoomToCopy(call.argumentLength(2));
         if (call.count() == 3) {
-            set(call, call.argument(1), call.argument(2));
+            set(call, call.argument(1), 2);
             call.reply().ok();
         } else {
-            setWithOptions(call, StringOptions.ofSet(call.arguments()));
+            setWithOptions(call, StringOptions.ofSet(call.argumentsInPlace()));
         }
     }
 
-    /** Sets a key to a string and removes its expiry. */
-    private static Entry set(Call call, byte[] key, byte[] value) {
-        Entry entry = call.keys().set(key, StringValue.of(value));
+    /** Sets a key to the argument at an index, and removes its expiry. */
+    private static Entry set(Call call, byte[] key, int valueAt) {
+        Entry entry = call.keys().set(key, call.valueToStore(valueAt));
         call.events().publish(EventClass.STRING, "set", key);
         return entry;
     }
@@ -144,16 +148,15 @@ final class StringCommands {
     }
 
     /** The new expiry replaces the old one. Removing that first would write counters that all event loops share. */
-    private static void setExpiring(Call call, byte[] key, @Nullable Entry present, byte[] value, long atMs) {
-        Entry entry = call.keys().overwrite(key, present, StringValue.of(value), /* keepExpiry= */ true);
+    private static void setExpiring(Call call, byte[] key, @Nullable Entry present, int valueAt, long atMs) {
+        Entry entry = call.keys().overwrite(key, present, call.valueToStore(valueAt), /* keepExpiry= */ true);
         call.events().publish(EventClass.STRING, "set", key);
         expireAt(call, entry, atMs);
-        propagateSet(call, key, value, atMs, false);
+        propagateSet(call, key, call.argumentsInPlace()[valueAt], atMs, false);
     }
 
     private static void setWithOptions(Call call, StringOptions options) {
         byte[] key = call.argument(1);
-        byte[] value = call.argument(2);
         long expireAtMs = options.expireAtMs(call);
         Entry present = options.get() ? call.keys().read(key) : call.keys().write(key);
         boolean allowed = options.allow(present);
@@ -170,11 +173,11 @@ final class StringCommands {
         if (options.isAbsolute() && !call.mustObey() && call.isPast(expireAtMs)) {
             expireAtOnce(call, key);
         } else if (options.hasExpiry()) {
-            setExpiring(call, key, present, value, expireAtMs);
+            setExpiring(call, key, present, 2, expireAtMs);
         } else {
-            call.keys().overwrite(key, present, StringValue.of(value), options.keepTtl());
+            call.keys().overwrite(key, present, call.valueToStore(2), options.keepTtl());
             call.events().publish(EventClass.STRING, "set", key);
-            propagateSet(call, key, value, Entry.NO_EXPIRY, options.keepTtl());
+            propagateSet(call, key, call.argumentsInPlace()[2], Entry.NO_EXPIRY, options.keepTtl());
         }
         if (!options.get()) {
             call.reply().ok();
@@ -202,23 +205,21 @@ final class StringCommands {
 
     private static void setNx(Call call) {
         byte[] key = call.argument(1);
-        byte[] value = call.argument(2);
         if (call.keys().write(key) != null) {
             call.reply().integer(0);
             return;
         }
-        call.memory().requireRoomToCopy(value.length);
-        set(call, key, value);
-        call.effects().propagate(SET, key, value);
+        call.memory().requireRoomToCopy(call.argumentLength(2));
+        set(call, key, 2);
+        call.effects().propagate(SET, key, call.argumentsInPlace()[2]);
         call.reply().integer(1);
     }
 
     private static void setEx(Call call, boolean seconds) {
         byte[] key = call.argument(1);
-        byte[] value = call.argument(3);
         long expireAtMs = KeyExpiry.toUnixMs(call, call.longArgument(2), seconds, false);
-        call.memory().requireRoomToCopy(value.length);
-        setExpiring(call, key, call.keys().write(key), value, expireAtMs);
+        call.memory().requireRoomToCopy(call.argumentLength(3));
+        setExpiring(call, key, call.keys().write(key), 3, expireAtMs);
         call.reply().ok();
     }
 
@@ -348,7 +349,7 @@ final class StringCommands {
         }
         call.memory().requireRoomToCopy(bytes);
         for (int i = 1; i < call.count(); i += 2) {
-            set(call, call.argument(i), call.argument(i + 1));
+            set(call, call.argument(i), i + 1);
         }
     }
 

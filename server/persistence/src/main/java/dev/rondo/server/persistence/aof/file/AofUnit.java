@@ -1,5 +1,6 @@
 package dev.rondo.server.persistence.aof.file;
 
+import dev.rondo.server.request.BorrowedValue;
 import org.jspecify.annotations.Nullable;
 
 /** Commands that a reader of the AOF gets together or not at all. The AOF keeps neither a unit nor its annotation. */
@@ -25,6 +26,11 @@ public interface AofUnit {
 
     /** A command. Arguments of less than 64 KB are copied when the unit is appended. Others must not change. */
     byte[][] command(int index);
+
+    /** The argument that a null stands for in a {@link #command}. */
+    default BorrowedValue borrowed() {
+        return BorrowedValue.NONE;
+    }
 
     /** What the AOF says about the slot of the commands; null on a server without a cluster. */
     default @Nullable Note note() {

@@ -1,7 +1,9 @@
 package dev.rondo.server.persistence.aof.file;
 
 import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
 import dev.rondo.server.rdb.Crc64;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -43,6 +45,7 @@ final class Block {
     }
 
     private final byte[] first = new byte[CHUNK_BYTES]; // the header gets the place before the first segment
+    private byte @Nullable [] second; // kept, because each long value can cross the end of the first one
     private final List<Segment> segments = new ArrayList<>();
     private long segmentBytes;
     private long sharedBytes; // of the arguments that are not copied
@@ -95,7 +98,7 @@ final class Block {
             if (unit.version(i) != 0) {
                 version(unit.version(i));
             }
-            add(unit.command(i));
+            add(unit.command(i), unit.borrowed());
         }
         if (isTransaction) {
             add(EXEC);
@@ -105,21 +108,40 @@ final class Block {
     }
 
     private void add(byte[][] command) {
+        add(command, BorrowedValue.NONE);
+    }
+
+    private void add(byte[][] command, BorrowedValue borrowed) {
         line('*', command.length);
         for (byte[] argument : command) {
-            line('$', argument.length);
-            if (argument.length >= LARGE_BYTES) {
-                closeSegment();
-                add(new Segment(argument, 0, argument.length));
-                sharedBytes += argument.length;
+            line('$', borrowed.lengthOf(argument));
+            if (argument != null) {
+                addBytes(argument);
+            } else if (borrowed.bytes() instanceof ChunkedString string && string.isLarge()) {
+                string.sharePieces().forEach(this::addBytes);
             } else {
-                ensure(argument.length + 2);
-                System.arraycopy(argument, 0, chunk, at, argument.length);
-                at += argument.length;
+                borrowed.bytes().forEachRun(this::copy);
             }
             ensure(2);
             lineBreak();
         }
+    }
+
+    private void addBytes(byte[] bytes) {
+        if (bytes.length >= LARGE_BYTES) {
+            closeSegment();
+            add(new Segment(bytes, 0, bytes.length));
+            sharedBytes += bytes.length;
+        } else {
+            copy(bytes, 0, bytes.length);
+        }
+    }
+
+    /** The count must be below the size of a chunk. */
+    private void copy(byte[] array, int offset, int count) {
+        ensure(count + 2);
+        System.arraycopy(array, offset, chunk, at, count);
+        at += count;
     }
 
     /** Adds a note to the unit, before its commands. */
@@ -166,7 +188,8 @@ final class Block {
 
     private void ensure(int bytes) {
         if (chunk.length - at < bytes) {
-            byte[] added = new byte[CHUNK_BYTES];
+            second = second == null ? new byte[CHUNK_BYTES] : second;
+            byte[] added = chunk == first ? second : new byte[CHUNK_BYTES];
             closeSegment();
             chunk = added;
             from = 0;

@@ -1,4 +1,4 @@
-package dev.rondo.server.resp;
+package dev.rondo.server.request;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.MemoryBudget;
+import dev.rondo.server.resp.ProtocolException;
+import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -151,16 +153,15 @@ class RequestDecoderTest {
 
     @ParameterizedTest
     @CsvSource({"100000, 1460", "250000, 65536", "1000000, 65536", "3000001, 65536"})
-    void theSmallerArraysOfALongArgumentTakeAboutHalfOfItsLength(int length, int pieceBytes) throws ProtocolException {
+    void aLongArgumentTakesLittleMoreThanHasArrived(int length, int pieceBytes) throws ProtocolException {
         decode("*1\r\n$" + length + "\r\n");
         byte[] piece = new byte[pieceBytes];
-        Set<Long> sizes = new HashSet<>();
         for (int left = length; left > 0; left -= pieceBytes) {
             decoder.position(0);
             assertNull(decoder.next(piece, Math.min(left, pieceBytes)));
-            sizes.add(decoder.heldBytes());
+            long arrivedBytes = Math.min(length, length - left + pieceBytes);
+            assertTrue(decoder.heldBytes() < arrivedBytes * 1.25 + 8192, () -> "holds " + decoder.heldBytes());
         }
-        assertTrue(sizes.stream().mapToLong(Long::longValue).sum() < 1.51 * length, sizes::toString);
     }
 
     @Test

@@ -1,5 +1,7 @@
-package dev.rondo.server.resp;
+package dev.rondo.server.request;
 
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.resp.ProtocolException;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
@@ -15,12 +17,13 @@ final class DecoderFeed {
 
     DecoderFeed(RequestDecoder decoder) {
         this.decoder = decoder;
+        decoder.borrows(new ChunkPool());
     }
 
     /** Gives the decoder the next bytes and the sink every request that is complete. */
     void receive(byte[] piece, Consumer<byte[][]> sink) throws ProtocolException {
         received += piece.length;
-        byte[] input = leftover.length == 0 ? piece : join(leftover, piece);
+        byte[] input = join(leftover, piece);
         decoder.position(0);
         int before = 0;
         for (byte[][] words = decoder.next(input, input.length);
@@ -30,9 +33,10 @@ final class DecoderFeed {
             check(decoder.position() > before, "no progress");
             check(decoder.position() <= input.length, "position behind the input");
             before = decoder.position();
-            sink.accept(words);
+            sink.accept(decoder.takeValue().wholeRequest(words));
         }
         leftover = Arrays.copyOfRange(input, decoder.position(), input.length);
+        Arrays.fill(input, (byte) '?'); // a connection reuses its buffer
         check(leftover.length <= RequestDecoder.MAX_LINE_BYTES, "more than a line left over");
         check(decoder.heldBytes() <= 16 * received + ALLOWANCE_BYTES, "more memory than the bytes received justify");
         check(decoder.pendingBytes() >= 0 && decoder.pendingBytes() <= 16 * received, "wrong count of pending bytes");

@@ -1,4 +1,4 @@
-package dev.rondo.server.resp;
+package dev.rondo.server.request;
 
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;

@@ -1,7 +1,9 @@
-package dev.rondo.server.resp;
+package dev.rondo.server.request;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ProtocolException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -45,7 +47,8 @@ class RequestDecoderSplitTest {
     Arbitrary<List<Sent>> requests() {
         Arbitrary<String> anyBytes =
                 Arbitraries.strings().withCharRange('\u0000', '\u00ff').ofMaxLength(80);
-        Arbitrary<String> large = Arbitraries.integers().between(0, 6_000).map("\u00e4"::repeat);
+        Arbitrary<String> large =
+                Arbitraries.integers().between(0, 6_000).map(times -> ("\u00e4" + times).repeat(times));
         Arbitrary<Sent> array = Arbitraries.frequencyOf(Tuple.of(20, anyBytes), Tuple.of(1, large))
                 .list()
                 .ofMinSize(1)

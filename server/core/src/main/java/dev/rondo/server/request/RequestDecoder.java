@@ -1,5 +1,14 @@
-package dev.rondo.server.resp;
+package dev.rondo.server.request;
 
+import dev.rondo.server.encoding.ChunkPool;
+import dev.rondo.server.encoding.ChunkedString;
+import dev.rondo.server.encoding.StringBytes;
+import dev.rondo.server.encoding.StringValue;
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.InlineParser;
+import dev.rondo.server.resp.MemoryBudget;
+import dev.rondo.server.resp.ProtocolException;
+import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -8,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * in any split. Complete parts of a request are taken out of the input at once, so the caller never keeps more than
  * {@link #MAX_LINE_BYTES} of unconsumed input. Memory grows with the bytes received, never with an announced length.
  * Confined to the connection's event loop.
+ *
+ * <p>If the caller {@linkplain #borrows asks for it}, the first long argument of a request is a {@link BorrowedValue}.
  *
  * <p>Limits and error messages are those of Redis 7 (networking.c, processMultibulkBuffer and processInlineBuffer).
  */
@@ -20,8 +31,6 @@ public final class RequestDecoder {
     static final int MAX_UNAUTHENTICATED_BULK_BYTES = 16 * 1024;
 
     private static final int FIRST_ARRAY_ARGUMENTS = 1024;
-    private static final int FIRST_BULK_BYTES = 32 * 1024;
-    private static final int BULK_GROWTH = 3;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
     private static final int MAX_USUAL_ARGUMENTS = 64;
     private static final int MAX_USUAL_NUMBER = 99_999;
@@ -32,6 +41,8 @@ public final class RequestDecoder {
     private static final byte[] SKIPPED = Ascii.bytes("RONDO-SKIPPED");
 
     private @Nullable MemoryBudget budget;
+    private ChunkPool pool = ChunkPool.NONE;
+    private boolean borrows;
 
     private int maxBulkBytes = DEFAULT_MAX_BULK_BYTES;
     private long maxRequestBytes = DEFAULT_MAX_REQUEST_BYTES;
@@ -44,16 +55,18 @@ public final class RequestDecoder {
     private int expectedArguments;
     private int argumentCount;
     private int bulkLength = NONE;
-    private byte @Nullable [] bulk; // an argument that arrives in more than one piece
+    private @Nullable ChunkedString pieces; // of an argument that arrives in more than one read
     private int bulkReceived;
+    private BorrowedValue value = BorrowedValue.NONE;
     private boolean isSkipping; // the rest of the request is dropped
     private long requestBytes; // size of the arguments so far, with the overhead of their arrays
 
     /** The size of a request as a RESP array of bulk strings, in bytes. */
-    public static long sizeOf(byte[][] arguments) {
+    public static long sizeOf(byte[][] arguments, BorrowedValue borrowed) {
         long bytes = 3L + Ascii.length(arguments.length); // *<count>\r\n
         for (byte[] argument : arguments) {
-            bytes += 5L + Ascii.length(argument.length) + argument.length; // $<length>\r\n<bytes>\r\n
+            int length = borrowed.lengthOf(argument);
+            bytes += 5L + Ascii.length(length) + length; // $<length>\r\n<bytes>\r\n
         }
         return bytes;
     }
@@ -70,6 +83,23 @@ public final class RequestDecoder {
      */
     public static boolean wasSkipped(byte[][] request) {
         return Arrays.equals(request[0], SKIPPED);
+    }
+
+    static byte[][] skipped() {
+        return new byte[][] {SKIPPED};
+    }
+
+    /** From now on, the caller calls {@link #takeValue} after each request. Long arguments use chunks of this pool. */
+    public void borrows(ChunkPool chunks) {
+        borrows = true;
+        pool = chunks;
+    }
+
+    /** The argument that the last request lacks. It is valid until the input changes. */
+    public BorrowedValue takeValue() {
+        BorrowedValue taken = value;
+        value = BorrowedValue.NONE;
+        return taken;
     }
 
     /** {@linkplain #wasSkipped Skips} large requests that this budget has no room for; null means no limit. */
@@ -93,7 +123,8 @@ public final class RequestDecoder {
         expectedArguments = 0;
         argumentCount = 0;
         bulkLength = NONE;
-        bulk = null;
+        bulkReceived = 0;
+        dropBulks();
         isSkipping = false;
         requestBytes = 0;
     }
@@ -110,7 +141,7 @@ public final class RequestDecoder {
 
     /** Received bytes of the incomplete request, with the array overhead of each argument. Any thread may call it. */
     public long pendingBytes() {
-        return isSkipping ? 0 : requestBytes - (bulk == null ? 0 : bulkLength - bulkReceived);
+        return isSkipping ? 0 : requestBytes - (bulkLength == NONE ? 0 : bulkLength - bulkReceived);
     }
 
     /** Whether the decoder has consumed the beginning of a request, and waits for the rest. */
@@ -130,13 +161,14 @@ public final class RequestDecoder {
         }
         to.array(expectedArguments);
         for (int i = 0; i < argumentCount; i++) {
-            to.bulk(arguments[i]);
+            StringBytes argument = value.bytesOf(arguments[i]);
+            argument.reply(to, 0, argument.length());
         }
         if (bulkLength != NONE) {
             to.raw(Ascii.bytes("$" + bulkLength + "\r\n"));
         }
-        if (bulk != null) {
-            to.raw(bulk, 0, bulkReceived);
+        if (pieces != null) {
+            pieces.forEachRun(to::raw);
         }
         rewind(position);
     }
@@ -145,9 +177,9 @@ public final class RequestDecoder {
     long heldBytes() {
         long held = 8L * arguments.length;
         for (int i = 0; i < argumentCount; i++) {
-            held += arguments[i].length + ARRAY_OVERHEAD_BYTES;
+            held += value.lengthOf(arguments[i]) + ARRAY_OVERHEAD_BYTES;
         }
-        return held + (bulk == null ? 0 : bulk.length);
+        return held + (pieces == null ? 0 : ChunkedString.footprintBytes(pieces.length()));
     }
 
     /**
@@ -193,12 +225,17 @@ public final class RequestDecoder {
             return null;
         }
         byte[][] request = new byte[count][];
+        BorrowedValue borrowed = BorrowedValue.NONE;
         for (int i = 0; i < count; i++) {
             int length = usualBulkLength(input, limit);
             if (length == NONE) {
                 return null;
             }
-            request[i] = copy(input, scanned, length);
+            if (BorrowedValue.isSuitable(i, length) && borrows && borrowed == BorrowedValue.NONE) {
+                borrowed = BorrowedValue.inBuffer(i, input, scanned, length);
+            } else {
+                request[i] = copy(input, scanned, length);
+            }
             scanned += length + 2;
         }
         int mostBytes = scanned - position + request.length * ARRAY_OVERHEAD_BYTES;
@@ -206,6 +243,7 @@ public final class RequestDecoder {
             return null;
         }
         position = scanned;
+        value = borrowed;
         return request;
     }
 
@@ -244,7 +282,7 @@ public final class RequestDecoder {
     }
 
     private byte[][] take() {
-        byte[][] result = isSkipping ? new byte[][] {SKIPPED} : arguments;
+        byte[][] result = isSkipping ? skipped() : arguments;
         isSkipping = false;
         arguments = NO_REQUEST;
         expectedArguments = 0;
@@ -281,40 +319,15 @@ public final class RequestDecoder {
         if (bulkLength == NONE && !bulkHeader(input, limit)) {
             return false;
         }
-        int available = limit - position;
-        if (bulk == null) {
-            if (available >= bulkLength + 2) {
-                int from = position;
-                position += bulkLength + 2;
-                add(isSkipping ? EMPTY : copy(input, from, bulkLength));
-                return true;
-            }
-            bulk = isSkipping ? EMPTY : new byte[bulkRoom(available)];
-            bulkReceived = 0;
+        if (bulkReceived == 0 && limit - position >= bulkLength + 2L) {
+            int from = position;
+            position += bulkLength + 2;
+            add(isSkipping ? EMPTY : copy(input, from, bulkLength));
+            return true;
         }
-        return continueBulk(bulk, input, limit);
-    }
-
-    /**
-     * The size of the array for an argument of which so many bytes have arrived. Each new array costs a copy. The sizes
-     * are counted down from the whole length, so that the last step is a full one too.
-     */
-    private int bulkRoom(long received) {
-        long maxBytes = Math.max(FIRST_BULK_BYTES, BULK_GROWTH * received);
-        int room = bulkLength;
-        while (room > maxBytes) {
-            room = (room - 1) / BULK_GROWTH + 1;
-        }
-        return room;
-    }
-
-    /** Takes the received bytes of a large argument out of the input. The array grows as bytes arrive. */
-    private boolean continueBulk(byte[] begun, byte[] input, int limit) {
         int wanted = Math.min(bulkLength - bulkReceived, limit - position);
-        boolean isFull = !isSkipping && bulkReceived + wanted > begun.length;
-        bulk = isFull ? grown(begun, bulkRoom(bulkReceived + wanted)) : begun;
-        if (!isSkipping) {
-            System.arraycopy(input, position, bulk, bulkReceived, wanted);
+        if (wanted > 0 && !isSkipping) {
+            keep(StringBytes.of(input, position, wanted));
         }
         bulkReceived += wanted;
         position += wanted;
@@ -322,35 +335,67 @@ public final class RequestDecoder {
             return false;
         }
         position += 2;
-        add(bulk);
-        bulk = null;
+        add(pieces == null ? EMPTY : join(pieces));
         return true;
     }
 
-    /**
-     * Returns a larger array, or begins to skip the request. An argument needs room for itself and for its copy in a
-     * slot. The reservation ends at once, because the received bytes count as memory of the client.
-     */
-    private byte[] grown(byte[] begun, int capacity) {
-        if (budget == null || capacity <= MemoryBudget.UNRESERVED_BYTES) {
-            return Arrays.copyOf(begun, capacity);
+    /** Takes a piece of an argument out of the input, or begins to skip the request. */
+    private void keep(StringBytes piece) {
+        if (bulkLength > MemoryBudget.UNRESERVED_BYTES && !hasRoom()) {
+            skip();
+            return;
         }
-        long neededBytes = 2L * bulkLength - begun.length;
-        if (!budget.tryReserve(neededBytes)) {
-            return skip();
-        }
-        budget.release(neededBytes);
         try {
-            return Arrays.copyOf(begun, capacity);
-        } catch (OutOfMemoryError e) { // the free heap is not in one piece
-            return skip();
+            pieces = pieces == null ? new ChunkedString() : pieces;
+            pieces.append(piece, pool);
+        } catch (OutOfMemoryError e) {
+            skip();
         }
     }
 
-    private byte[] skip() {
+    /**
+     * An argument needs room for itself and for a copy. The reservation ends at once, because the received bytes count
+     * as memory of the client.
+     */
+    private boolean hasRoom() {
+        long neededBytes = 2L * bulkLength - bulkReceived;
+        boolean hasRoom = budget == null || budget.tryReserve(neededBytes);
+        if (hasRoom && budget != null) {
+            budget.release(neededBytes);
+        }
+        return hasRoom;
+    }
+
+    /** Returns the array for a complete argument; null if it is borrowed. A slot has no chunks for a short string. */
+    private byte @Nullable [] join(ChunkedString whole) {
+        pieces = null;
+        if (borrows
+                && value == BorrowedValue.NONE
+                && bulkLength > StringValue.MAX_PACKED_BYTES
+                && BorrowedValue.isSuitable(argumentCount, bulkLength)) {
+            value = BorrowedValue.inChunks(argumentCount, whole, pool);
+            return null;
+        }
+        try {
+            return whole.toByteArray();
+        } catch (OutOfMemoryError e) { // the free heap is not in one piece
+            skip();
+            return EMPTY;
+        } finally {
+            StringValue.release(whole, pool);
+        }
+    }
+
+    private void skip() {
         isSkipping = true;
         Arrays.fill(arguments, 0, argumentCount, EMPTY);
-        return EMPTY;
+        dropBulks();
+    }
+
+    private void dropBulks() {
+        StringValue.release(pieces, pool);
+        pieces = null;
+        takeValue().end();
     }
 
     private boolean bulkHeader(byte[] input, int limit) throws ProtocolException {
@@ -384,12 +429,14 @@ public final class RequestDecoder {
         return true;
     }
 
-    private void add(byte[] argument) {
+    /** @param argument null if it is borrowed */
+    private void add(byte @Nullable [] argument) {
         if (argumentCount == arguments.length) {
             arguments = Arrays.copyOf(arguments, Math.min(expectedArguments, 2 * arguments.length));
         }
         arguments[argumentCount++] = argument;
         bulkLength = NONE;
+        bulkReceived = 0;
     }
 
     /** The offset of the line's '\r', or {@link #NONE} if the next byte has not arrived yet. */

@@ -1,5 +1,7 @@
-package dev.rondo.server.resp;
+package dev.rondo.server.request;
 
+import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.ProtocolException;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;

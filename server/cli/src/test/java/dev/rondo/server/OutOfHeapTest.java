@@ -84,7 +84,7 @@ class OutOfHeapTest {
     @ValueSource(strings = {"async", "raft"})
     @Timeout(90)
     void aReplicaWithoutMemoryForAWriteStops(String mode) throws StartException, InterruptedException {
-        TestHooks full = TestHooks.NONE.withEffects(usual -> (slot, version, nowMs, command) -> {
+        TestHooks full = TestHooks.NONE.withEffects(usual -> (slot, version, nowMs, command, value) -> {
             throw new OutOfMemoryError("of a test");
         });
         try (LocalCluster cluster = LocalCluster.start(full, mode.equals("raft") ? 3 : 2, "commit-mode " + mode);

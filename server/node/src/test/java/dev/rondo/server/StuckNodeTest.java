@@ -146,9 +146,9 @@ class StuckNodeTest {
     private void start(int size, String... directives) throws StartException {
         TestHooks hooks = TestHooks.NONE
                 .withCommits(this::withTraps)
-                .withEffects(applier -> (slot, version, nowMs, command) -> {
+                .withEffects(applier -> (slot, version, nowMs, command, value) -> {
                     stopIfTrapped(effectTraps, slot);
-                    return applier.apply(slot, version, nowMs, command);
+                    return applier.apply(slot, version, nowMs, command, value);
                 });
         cluster = LocalCluster.start(
                 hooks,

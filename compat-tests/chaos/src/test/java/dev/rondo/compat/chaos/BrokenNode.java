@@ -56,8 +56,8 @@ public final class BrokenNode {
 
     private static EffectApplier skippingOneInAHundred(EffectApplier whole) {
         AtomicLong count = new AtomicLong();
-        return (slot, version, nowMs, command) ->
-                count.incrementAndGet() % 100 == 0 ? null : whole.apply(slot, version, nowMs, command);
+        return (slot, version, nowMs, command, value) ->
+                count.incrementAndGet() % 100 == 0 ? null : whole.apply(slot, version, nowMs, command, value);
     }
 
     /** Never holds a reply back. */

@@ -21,8 +21,8 @@ class SimulateTest {
 
     /** Replicas pretend to apply the writes to some slots. */
     private static final TestHooks DEAF_REPLICAS =
-            TestHooks.NONE.withEffects(applier -> (slot, version, nowMs, command) ->
-                    slot.index() % 8 == 0 ? null : applier.apply(slot, version, nowMs, command));
+            TestHooks.NONE.withEffects(applier -> (slot, version, nowMs, command, value) ->
+                    slot.index() % 8 == 0 ? null : applier.apply(slot, version, nowMs, command, value));
 
     private record Run(int exitCode, String output) {
         String find(String regex) {

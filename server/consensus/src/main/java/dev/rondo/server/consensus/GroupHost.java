@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -112,6 +113,7 @@ final class GroupHost implements AutoCloseable {
             DiskBudget disk,
             MemberIdFile identities,
             Network network,
+            ScheduledExecutorService loop,
             GroupData data,
             Duration electionTimeout,
             ServedGroups served) {
@@ -131,17 +133,22 @@ final class GroupHost implements AutoCloseable {
                 data.options().withElectionTimeout(electionTimeout),
                 new Environment(store, writer, network, runtime::nanoTime, runtime.newRandom()),
                 data.stateMachine());
-        this.thread = new RaftThread(runtime, node);
+        this.thread = new RaftThread(runtime, node, loop);
         this.servedTransfer = node::transfer;
     }
 
-    /** Opens the log below a folder. The groups in it wait for {@link #start}. */
+    /**
+     * Opens the log below a folder. The groups in it wait for {@link #start}.
+     *
+     * @param loop becomes the raft thread
+     */
     static GroupHost open(
             NodeRuntime runtime,
             RaftFolder folder,
             String cluster,
             long number,
             Network network,
+            ScheduledExecutorService loop,
             GroupData data,
             Duration electionTimeout,
             ServedGroups served)
@@ -151,7 +158,8 @@ final class GroupHost implements AutoCloseable {
         WriteAheadLog store = WriteAheadLog.open(runtime, folder.wal(), cluster, number, disk);
         try {
             MemberIdFile identities = new MemberIdFile(folder.departures(), store.self(), store.isEmpty());
-            return new GroupHost(runtime, cluster, store, disk, identities, network, data, electionTimeout, served);
+            return new GroupHost(
+                    runtime, cluster, store, disk, identities, network, loop, data, electionTimeout, served);
         } catch (IOException | RuntimeException | Error e) {
             try {
                 store.close();

@@ -60,6 +60,7 @@ final class GroupStartup {
                 cluster,
                 PeerTable.number(parts.service.self().id()),
                 parts.messenger,
+                parts.service.transport().controlLoop(),
                 form.data(),
                 electionTimeout,
                 parts.served);

@@ -99,8 +99,10 @@ public interface CommitMode {
      * the locks of all slots, or of none.
      */
     default boolean mayFlush(List<Slot> slots) {
-        if (slots.stream().anyMatch(this::isBlocked)) {
-            return false;
+        for (Slot slot : slots) {
+            if (isBlocked(slot)) {
+                return false;
+            }
         }
         int least = rules().minReplicas();
         return least == 0

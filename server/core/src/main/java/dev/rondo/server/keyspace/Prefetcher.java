@@ -4,10 +4,11 @@ import dev.rondo.server.encoding.HashTable;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.slab.Slabs;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the keys of a pipeline into the processor's caches. Each step from a key to its value waits for memory. These
+ * Loads the keys of a pipeline or a log into the processor's caches. Each step from a key to its value waits for memory. These
  * waits overlap if each loop does one step for all keys (Chen et al., "Improving Hash Join Performance through
  * Prefetching", ICDE 2004). It reads without locks, so no decision depends on what it reads. Confined to one thread.
  */
@@ -18,9 +19,9 @@ public final class Prefetcher {
     public static final int NOWHERE = -1;
 
     /** Maximum number of keys at a time. A core can't wait for more memory accesses at once. */
-    private static final int MAX_KEYS = 32;
+    public static final int MAX_KEYS = 32;
     /** A longer argument is probably not a key. */
-    private static final int MAX_KEY_BYTES = 256;
+    public static final int MAX_KEY_BYTES = 256;
     /** The index of the first key in a request that runs a script. */
     private static final int KEYS_OF_SCRIPT = 3;
 
@@ -29,10 +30,10 @@ public final class Prefetcher {
     private static final int MAX_LOADED_BYTES = 4 * CACHE_LINE_BYTES;
 
     private final byte[] @Nullable [] keys = new byte[MAX_KEYS][];
-    private final int[] slots = new int[MAX_KEYS];
-    private final Slot[] homes = new Slot[MAX_KEYS]; // the slots themselves
+    private final Slot[] homes = new Slot[MAX_KEYS];
     private final int[] hashes = new int[MAX_KEYS];
     private final long[] handles = new long[MAX_KEYS];
+    private final BiConsumer<Slot, byte[]> adder = this::add;
     private int size;
     private int next; // the place of the key that is probably used next
     private int seen; // keeps the compiler from removing the reads as useless
@@ -44,13 +45,33 @@ public final class Prefetcher {
         for (byte[][] request : requests) {
             byte[] key = probableKey(request);
             if (key != null && size < MAX_KEYS) {
-                keys[size] = key;
-                slots[size] = KeySlot.of(key);
-                hashes[size++] = HashTable.hash(key);
+                add(keyspace.slot(KeySlot.of(key)), key);
             }
         }
-        loadSlots(keyspace);
-        loadRecords(keyspace.memory().allocator().slabs());
+        load();
+    }
+
+    /** Loads the data of some keys whose slots are known. Further ones than {@link #MAX_KEYS} are ignored. */
+    public <T> void fetch(List<T> items, BiConsumer<T, BiConsumer<Slot, byte[]>> keyOfItem) {
+        size = 0;
+        next = 0;
+        for (int i = 0; i < items.size() && size < MAX_KEYS; i++) {
+            keyOfItem.accept(items.get(i), adder);
+        }
+        load();
+    }
+
+    private void add(Slot home, byte[] key) {
+        keys[size] = key;
+        homes[size] = home;
+        hashes[size++] = HashTable.hash(key);
+    }
+
+    private void load() {
+        if (size > 0) {
+            loadSlots();
+            loadRecords(homes[0].memory().allocator().slabs());
+        }
     }
 
     /** The argument that is the first key in most commands; null if there is none, or if it is long. */
@@ -67,10 +88,7 @@ public final class Prefetcher {
                         || Ascii.lower(name[0]) == 'f' && Ascii.lower(name[1]) == 'c');
     }
 
-    private void loadSlots(Keyspace keyspace) {
-        for (int i = 0; i < size; i++) {
-            homes[i] = keyspace.slot(slots[i]);
-        }
+    private void loadSlots() {
         for (int i = 0; i < size; i++) {
             seen += homes[i].load();
         }
@@ -132,7 +150,7 @@ public final class Prefetcher {
 
     /** {@link KeySlot#of} the key. */
     public int slotAt(int place) {
-        return slots[place];
+        return homes[place].index();
     }
 
     /** The {@link HashTable#hash} of the key. */

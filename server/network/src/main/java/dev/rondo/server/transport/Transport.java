@@ -38,6 +38,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -409,6 +410,11 @@ public final class Transport implements AutoCloseable {
 
     public void healLink(NodeId node) {
         peer(node).cut(null);
+    }
+
+    /** The thread that sends and receives the messages of {@link Purpose#CONTROL}. Its tasks must not block. */
+    public ScheduledExecutorService controlLoop() {
+        return controlLoop;
     }
 
     public Sockets sockets() {

@@ -10,6 +10,7 @@ import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.aof.SlotReplay;
 import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.scripting.FunctionLibrary;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import dev.rondo.server.scripting.ScriptException;
@@ -48,7 +49,7 @@ record AofSlotDisk(CoreParts core, SlotHistory positions) implements SlotDisk {
 
         @Override
         public boolean apply(Slot slot, long version, long nowMs, byte[][] command) {
-            return replayer.apply(slot, version, nowMs, command) == null;
+            return replayer.apply(slot, version, nowMs, command, BorrowedValue.NONE) == null;
         }
 
         @Override

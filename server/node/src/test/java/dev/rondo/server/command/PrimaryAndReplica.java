@@ -67,10 +67,10 @@ public final class PrimaryAndReplica {
     /** As the other constructor, with another way from the primary to the replica. */
     public PrimaryAndReplica(Function<EffectApplier, CommitPath> wayToReplica) {
         Replayer replayer = new Replayer(replica, () -> table, new CommandStats(table.size()));
-        this.wayToReplica = wayToReplica.apply((slot, version, atMs, command) -> {
+        this.wayToReplica = wayToReplica.apply((slot, version, atMs, command, value) -> {
             Slot copy = Locked.lock(replica.get(0).slot(slot.index()));
             try {
-                return replayer.apply(copy, version, atMs, command);
+                return replayer.apply(copy, version, atMs, command, value);
             } finally {
                 copy.unlock();
             }

@@ -63,7 +63,8 @@ class RaftClusterTest {
     private static final String ID = "89abcdef01234567".repeat(2) + "00000000";
     private static final long MARK = 0x89abcdef01234567L;
     private static final long LATE_TERM = 1000;
-    private static final EffectApplier NO_EFFECTS = (slot, version, nowMs, command) -> "ERR no effect is expected";
+    private static final EffectApplier NO_EFFECTS =
+            (slot, version, nowMs, command, value) -> "ERR no effect is expected";
 
     @TempDir
     Path folder;

@@ -13,6 +13,7 @@ import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.persistence.aof.LostKeys;
 import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.FunctionLibraries.Restoring;
 import dev.rondo.server.scripting.ScriptException;
@@ -83,7 +84,7 @@ public final class AofReplayer implements Storage.Replay {
             runOnKeys(logged, keyspace, spec, arguments, nowMs);
             return;
         }
-        String error = runner.runInKeyspace(keyspace, keyspace.slot(0), nowMs, spec, arguments);
+        String error = runner.runInKeyspace(keyspace, keyspace.slot(0), nowMs, spec, arguments, BorrowedValue.NONE);
         if (error != null) {
             throw new LoadException("the command " + spec.fullName() + ", which fails: " + error);
         }
@@ -148,7 +149,7 @@ public final class AofReplayer implements Storage.Replay {
         locks.lock();
         try {
             String error = lost.admits(logged.database(), spec, arguments)
-                    ? runner.runInKeyspace(keyspace, locks.first(), nowMs, spec, arguments)
+                    ? runner.runInKeyspace(keyspace, locks.first(), nowMs, spec, arguments, BorrowedValue.NONE)
                     : null;
             if (error != null && (logged.isOwn() || EffectRunner.isFault(error))) {
                 log.error("{} at offset {} of the append-only log fails: {}", spec.fullName(), logged.offset(), error);

@@ -251,13 +251,22 @@ final class GroupDriver {
         }
         if (output.isToStore()) {
             unsyncedBytes += Entry.sizeBytes(output.entries());
-            write(new GroupStore.Step(number, output), () -> stored(output));
+            writer.add(new GroupStore.Step(number, output), unlessEnded(() -> stored(output)), isSyncAwaited(output));
         } else if (!output.sendWhenStored().isEmpty() && !writer.isCongested()) {
             writer.afterwards(unlessEnded(() -> send(output.sendWhenStored())));
         }
         if (output.fetch() != null && output.fetchFrom() != null) {
             fetch(output.fetch(), output.fetchFrom());
         }
+    }
+
+    /** If replies need only the memory of a majority, each of them would otherwise cost a sync on every node. */
+    private boolean isSyncAwaited(Output output) {
+        return node.options().raft().acknowledgement() != Acknowledgement.IN_MEMORY
+                || group.members().voters().size() == 1
+                || output.hardState() != null
+                || output.restore() != null
+                || unsyncedBytes >= maxEntryBytes;
     }
 
     private void write(GroupStore.Change record, Runnable stored) {
@@ -428,20 +437,22 @@ final class GroupDriver {
     private boolean isEntryDue(LeaderTerm term) {
         long bytes = term.newBytes();
         return bytes > 0
-                && (!awaitsMajority() && lingerNs() <= 0 || bytes >= maxEntryBytes || checkpoints.needsAllRecords());
+                && (!awaitsMajority() && lingerNs(node.nowNs()) <= 0
+                        || bytes >= maxEntryBytes
+                        || checkpoints.needsAllRecords());
     }
 
-    private long lingerNs() {
-        return node.options().raft().acknowledgement() == Acknowledgement.AT_ONCE ? lingersUntilNs - node.nowNs() : 0;
+    private long lingerNs(long nowNs) {
+        return node.options().raft().acknowledgement() == Acknowledgement.AT_ONCE ? lingersUntilNs - nowNs : 0;
     }
 
     /** The time after which records become an entry without any further input; {@link Long#MAX_VALUE} if none do. */
-    long untilEntryNs() {
+    long untilEntryNs(long nowNs) {
         boolean lingers = node.options().raft().acknowledgement() == Acknowledgement.AT_ONCE
                 && serving != null
                 && serving.newBytes() > 0
                 && !awaitsMajority();
-        return lingers ? lingerNs() : Long.MAX_VALUE;
+        return lingers ? lingerNs(nowNs) : Long.MAX_VALUE;
     }
 
     private boolean awaitsMajority() {

@@ -20,6 +20,10 @@ final class Mailbox {
         action.run(); // tasks may have come before
     }
 
+    boolean isEmpty() {
+        return tasks.isEmpty();
+    }
+
     /** Runs the next tasks. Returns whether there were any. */
     boolean run(int max) {
         int count = 0;

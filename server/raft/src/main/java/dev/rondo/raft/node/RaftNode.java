@@ -93,7 +93,7 @@ public final class RaftNode {
         this.outside = outside;
         this.machine = machine;
         this.invariants = invariants;
-        this.writer = new StoreWriter(outside.store(), outside.writer(), this::later);
+        this.writer = new StoreWriter(outside.store(), outside.writer(), this::later, nowNs());
         this.groups = new @Nullable GroupDriver[options.groups()];
         this.nextTickNs = nowNs() + options.tick().toNanos();
         outside.store().groups().forEach(this::host);
@@ -360,7 +360,7 @@ public final class RaftNode {
             wasBusy |= tick();
             touchDueEntries();
             wasBusy |= stepGroups();
-            writer.start();
+            writer.start(nowNs());
             outgoing.forEach(outside.network()::send);
             outgoing.clear();
             if (hasProgressed) {
@@ -379,18 +379,20 @@ public final class RaftNode {
         mailbox.wakeBy(action);
     }
 
-    /** The time until there is something to do, unless a task comes. */
-    long idleNs() {
-        long waitNs = nextTickNs - nowNs();
+    /** When there is something to do next, unless a task comes before. It can be in the past. */
+    long nextRunNs() {
+        long nowNs = nowNs();
+        long waitNs = Math.min(nextTickNs - nowNs, writer.untilWriteNs(nowNs));
         for (GroupDriver driver : groups) {
-            waitNs = driver == null ? waitNs : Math.min(waitNs, driver.untilEntryNs());
+            waitNs = driver == null ? waitNs : Math.min(waitNs, driver.untilEntryNs(nowNs));
         }
-        return waitNs;
+        return touched.isEmpty() && mailbox.isEmpty() ? nowNs + waitNs : nowNs;
     }
 
     private void touchDueEntries() {
+        long nowNs = nowNs();
         for (GroupDriver driver : groups) {
-            if (driver != null && driver.untilEntryNs() <= 0) {
+            if (driver != null && driver.untilEntryNs(nowNs) <= 0) {
                 touch(driver);
             }
         }

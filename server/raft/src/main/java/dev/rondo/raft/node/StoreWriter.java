@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -15,6 +16,9 @@ import java.util.function.Consumer;
  */
 final class StoreWriter {
     private static final int MAX_WAITING_ACTIONS = 100_000;
+
+    /** Writes that nobody waits for are at least this far apart. */
+    private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private record Read(int group, long index, long maxBytes, Consumer<List<Entry>> reader) {}
 
@@ -26,11 +30,14 @@ final class StoreWriter {
     private List<Runnable> whenStored = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
     private boolean isWriting;
+    private boolean isAwaited; // whether one of the records is
+    private long lingersUntilNs;
 
     /**
      * @param raftThread runs tasks on the raft thread. If a task throws, the node stops
      */
-    StoreWriter(GroupStore store, Executor executor, Consumer<Runnable> raftThread) {
+    StoreWriter(GroupStore store, Executor executor, Consumer<Runnable> raftThread, long nowNs) {
+        this.lingersUntilNs = nowNs;
         this.store = store;
         this.executor = executor;
         this.raftThread = raftThread;
@@ -38,6 +45,12 @@ final class StoreWriter {
 
     /** Adds a record to the next write. */
     void add(GroupStore.Change record, Runnable stored) {
+        add(record, stored, true);
+    }
+
+    /** @param isAwaitedNow false if the write may wait a moment for further records */
+    void add(GroupStore.Change record, Runnable stored, boolean isAwaitedNow) {
+        isAwaited |= isAwaitedNow;
         records.add(record);
         whenStored.add(stored);
     }
@@ -61,11 +74,20 @@ final class StoreWriter {
         return whenStored.size() >= MAX_WAITING_ACTIONS;
     }
 
-    /** Starts the next write if there is something to write and the last one is finished. */
-    void start() {
+    /** The time after which {@link #start} has something to do; {@link Long#MAX_VALUE} if it needs more input. */
+    long untilWriteNs(long nowNs) {
         if (isWriting || whenStored.isEmpty() && reads.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        return isAwaited || records.isEmpty() || !reads.isEmpty() ? 0 : lingersUntilNs - nowNs;
+    }
+
+    /** Starts the next write if it is due, and the last one is finished. */
+    void start(long nowNs) {
+        if (untilWriteNs(nowNs) > 0) {
             return;
         }
+        isAwaited = false;
         List<GroupStore.Change> batch = records;
         List<Runnable> actions = whenStored;
         records = new ArrayList<>();
@@ -77,6 +99,7 @@ final class StoreWriter {
         List<Read> wanted = List.copyOf(reads);
         reads.clear();
         isWriting = true;
+        lingersUntilNs = nowNs + LINGER_NS;
         executor.execute(() -> write(batch, wanted, actions));
     }
 

@@ -8,12 +8,15 @@ import java.io.IOException;
  * Writes a new segment. It collects records in frames, and appends these to the file. A record is on disk after {@link
  * #sync}. Used by one thread at a time.
  *
- * <p>The file grows in large steps, and has zeros after the last frame. A write that does not grow the file is on disk
- * sooner, because the file system need not write a new file size.
+ * <p>While writes are small, the file grows in large steps, and has zeros after the last frame. A write that does not
+ * grow the file is on disk sooner, because the file system need not write a new file size.
  */
 final class SegmentWriter implements Closeable {
     /** Size of the length field before each record. */
     static final int LENGTH_BYTES = Integer.BYTES;
+
+    /** Zeros double the bytes that the disk gets. That pays only if they serve so many writes. */
+    private static final int MIN_WRITES_PER_STEP = 32;
 
     private final WalFile file;
     private final SegmentHeader header;
@@ -22,6 +25,7 @@ final class SegmentWriter implements Closeable {
     private final ByteWriter frame = new ByteWriter();
     private long framePosition;
     private long fileEnd; // as a WAL position
+    private long syncedPosition;
     private int recordOffset; // of the last record, in the frame
     private boolean isFirstFrame = true; // whether the next frame is the first one since the last sync
 
@@ -30,6 +34,7 @@ final class SegmentWriter implements Closeable {
         this.header = header;
         this.frameHeader = new FrameHeader(header.salt());
         this.zeros = new byte[stepBytes];
+        this.syncedPosition = position;
         beginFrame(position);
     }
 
@@ -127,13 +132,15 @@ final class SegmentWriter implements Closeable {
         }
         if (!isFirstFrame) {
             growFile();
+            syncedPosition = framePosition;
             file.force();
             isFirstFrame = true;
         }
     }
 
     private void growFile() throws IOException {
-        if (framePosition > fileEnd) {
+        boolean isSmallWrite = framePosition - syncedPosition < zeros.length / MIN_WRITES_PER_STEP;
+        if (framePosition > fileEnd && isSmallWrite) {
             file.write(framePosition - header.start(), zeros, 0, zeros.length);
             fileEnd = framePosition + zeros.length;
         }

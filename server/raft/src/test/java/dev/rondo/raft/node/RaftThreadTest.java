@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
@@ -98,6 +99,7 @@ class RaftThreadTest {
     private final class Node implements StateMachine {
         final BrokenStore store = new BrokenStore();
         final ExecutorService writer = Executors.newSingleThreadExecutor();
+        final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         final Numbers[] groups = new Numbers[GROUPS];
         final RaftNode raft;
         final RaftThread thread;
@@ -108,7 +110,7 @@ class RaftThreadTest {
             Network network = RaftThreadTest.this::deliver;
             Environment outside = new Environment(store, writer, network, System::nanoTime, new Random());
             raft = new RaftNode(group -> id, OPTIONS, outside, this);
-            thread = new RaftThread(NodeRuntime.system(), raft);
+            thread = new RaftThread(NodeRuntime.system(), raft, loop);
             thread.start();
         }
 
@@ -197,6 +199,7 @@ class RaftThreadTest {
 
         void close() throws InterruptedException {
             thread.close();
+            loop.shutdownNow();
             writer.shutdown();
             assertTrue(writer.awaitTermination(10, TimeUnit.SECONDS));
         }

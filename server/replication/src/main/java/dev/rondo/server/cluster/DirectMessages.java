@@ -8,9 +8,9 @@ import dev.rondo.server.transport.Purpose;
 import dev.rondo.server.transport.Transport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Carries messages between the parts of two nodes. A message may get lost. Thread-safe; no method waits. */
@@ -71,8 +71,12 @@ public final class DirectMessages {
      */
     public void send(
             NodeId to, Topic topic, Purpose purpose, ByteBuffer head, long sizeBytes, Supplier<ByteBuffer[]> body) {
-        transport.send(to, purpose, sizeBytes, () -> Stream.concat(Stream.of(mark(topic), head), Stream.of(body.get()))
-                .toArray(ByteBuffer[]::new));
+        transport.send(to, purpose, sizeBytes, () -> {
+            ByteBuffer[] rest = body.get();
+            ByteBuffer[] parts = Arrays.copyOf(new ByteBuffer[] {mark(topic), head}, 2 + rest.length);
+            System.arraycopy(rest, 0, parts, 2, rest.length);
+            return parts;
+        });
     }
 
     private static ByteBuffer mark(Topic topic) {

@@ -3,9 +3,11 @@ package dev.rondo.server.replication;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.merge.MergeReceiver;
+import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.replication.protocol.SlotRecord;
 import dev.rondo.server.replication.protocol.SyncRequest;
 import dev.rondo.server.replication.replica.DeferredRecords;
@@ -27,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -137,6 +140,24 @@ final class ReplicationReceiver implements IncomingStreams.Handler, AutoCloseabl
     }
 
     /** Called on several threads at once, for different slots. */
+    private void apply(List<SlotRecord> records) {
+        Prefetcher prefetcher = records.size() < Prefetcher.MIN_KEYS ? null : new Prefetcher();
+        for (int i = 0; i < records.size(); i++) {
+            if (prefetcher != null && i % Prefetcher.MAX_KEYS == 0) {
+                prefetcher.fetch(records.subList(i, Math.min(records.size(), i + Prefetcher.MAX_KEYS)), this::peekKey);
+            }
+            apply(records.get(i));
+        }
+    }
+
+    private void peekKey(SlotRecord record, BiConsumer<Slot, byte[]> visitor) {
+        if (record.kind() == RecordKind.EFFECTS) {
+            EffectsRecord.peekKey(
+                    record.fields(),
+                    (database, key) -> visitor.accept(states.keyspace().slot(record.slot()), key));
+        }
+    }
+
     private void apply(SlotRecord record) {
         SlotState state = states.of(record.slot());
         Slot slot = state.slot();

@@ -4,17 +4,22 @@ import dev.rondo.runtime.Guard;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.dispatch.Quarantine;
 import dev.rondo.server.keyspace.Key;
+import dev.rondo.server.keyspace.Prefetcher;
+import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.snapshot.CheckpointFile;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.replication.protocol.EffectsRecord;
+import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +61,7 @@ public final class GroupReplica {
     private final SuspectKeys suspects;
     private final RepairReceiver repair;
     private final Scrub scrub;
+    private final Prefetcher prefetcher = new Prefetcher();
 
     public GroupReplica(GroupKeys keys, ClientAccess access, Supplier<CommandTable> commands, Quarantine quarantine) {
         this.keys = keys;
@@ -102,6 +108,26 @@ public final class GroupReplica {
 
     Scrub scrub() {
         return scrub;
+    }
+
+    /** Loads the keys of the next few records into the processor's caches. */
+    void prefetch(List<ByteBuffer> records) {
+        if (records.size() >= Prefetcher.MIN_KEYS) {
+            prefetcher.fetch(records, this::peekKey);
+        }
+    }
+
+    private void peekKey(ByteBuffer record, BiConsumer<Slot, byte[]> visitor) {
+        if (LogRecord.kindOf(record) == LogRecord.WRITE) {
+            RecordReader fields = RecordReader.of(record);
+            fields.skip(LogRecord.HEADER_BYTES);
+            int slot = fields.slot();
+            EffectsRecord.peekKey(fields, (keyspace, key) -> {
+                if (keyspace < keys.databases().count()) {
+                    visitor.accept(keys.databases().get(keyspace).slot(slot), key);
+                }
+            });
+        }
     }
 
     /** Applies a committed record, unless the state has it already. */

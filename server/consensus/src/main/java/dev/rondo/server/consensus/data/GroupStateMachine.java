@@ -11,10 +11,12 @@ import dev.rondo.runtime.Waits;
 import dev.rondo.server.consensus.checkpoint.CheckpointFolder;
 import dev.rondo.server.consensus.checkpoint.CheckpointWriter;
 import dev.rondo.server.consensus.peer.PeerSender;
+import dev.rondo.server.keyspace.Prefetcher;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -120,13 +122,22 @@ final class GroupStateMachine {
                 if (LogRecord.kindOf(record) == LogRecord.DIGESTS) { // they are no reason to kill a script
                     inTurn(() -> applyOne(record));
                 } else {
-                    aheadOfScripts(() -> {
-                        applyOne(record);
-                        rest.forEachRemaining(this::applyOne);
-                    });
+                    aheadOfScripts(() -> applyAll(record, rest));
                 }
             }
         });
+    }
+
+    private void applyAll(ByteBuffer first, Iterator<ByteBuffer> rest) {
+        List<ByteBuffer> next = new ArrayList<>(List.of(first));
+        do {
+            while (next.size() < Prefetcher.MAX_KEYS && rest.hasNext()) {
+                next.add(rest.next());
+            }
+            state.prefetch(next);
+            next.forEach(this::applyOne);
+            next.clear();
+        } while (rest.hasNext());
     }
 
     /** Lets the watchdog see an effect that does not end. A long log is no stall, because each record is progress. */

@@ -3,6 +3,7 @@ package dev.rondo.server.consensus.data;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.command.CommandTable;
+import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.consensus.placement.SlotGroups;
 import dev.rondo.server.consensus.transaction.MetadataEffects;
 import dev.rondo.server.keyspace.Databases;
@@ -79,15 +80,15 @@ public final class SlotRange implements GroupKeys {
     public void addSlots(EffectsRecord write, List<Effect> some, SlotLocks locks) {
         locks.add(slots.get(write.slot() - firstSlot()));
         for (Effect effect : some) {
-            if (!MetadataEffects.isMetadata(effect.words())) {
-                commands.get().keysOf(effect.command()); // throws if they are unknown
+            if (!MetadataEffects.isMetadata(effect.wordsInPlace())) {
+                commands.get().keysOf(DatabaseEffects.commandOf(effect.wordsInPlace())); // throws if they are unknown
             }
         }
     }
 
     @Override
     public @Nullable String run(EffectsRecord write, Effect effect, SlotLocks locks) {
-        return effects.apply(locks.first(), effect.version(), write.nowMs(), effect.words());
+        return effects.apply(locks.first(), effect.version(), write.nowMs(), effect.wordsInPlace(), effect.value());
     }
 
     // ---- checkpoints ----

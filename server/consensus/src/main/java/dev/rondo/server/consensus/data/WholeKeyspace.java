@@ -96,7 +96,7 @@ public final class WholeKeyspace implements GroupKeys {
     }
 
     private void addSlots(Effect effect, SlotLocks locks) {
-        byte[][] command = effect.words();
+        byte[][] command = effect.wordsInPlace();
         CommandSpec spec = WriteApplier.specOf(commands.get(), command);
         Keyspace keyspace = database(effect.keyspace());
         if (spec.isWholeKeyspace()) {
@@ -133,7 +133,7 @@ public final class WholeKeyspace implements GroupKeys {
     @Override
     public @Nullable String run(EffectsRecord write, Effect effect, SlotLocks locks) {
         Keyspace keyspace = database(effect.keyspace());
-        byte[][] command = effect.words();
+        byte[][] command = effect.wordsInPlace();
         CommandSpec spec = WriteApplier.specOf(commands.get(), command);
         switch (spec.fullName()) {
             case "flushdb" -> keyspace.replayFlush(write.nowMs(), Slot::isLockedByMe);
@@ -143,7 +143,7 @@ public final class WholeKeyspace implements GroupKeys {
             }
             default -> {
                 Slot first = locks.count() == 0 ? keyspace.slot(0) : locks.first();
-                return runner.runInKeyspace(keyspace, first, write.nowMs(), spec, command);
+                return runner.runInKeyspace(keyspace, first, write.nowMs(), spec, command, effect.value());
             }
         }
         return null;

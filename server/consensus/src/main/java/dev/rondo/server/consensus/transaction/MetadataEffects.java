@@ -2,6 +2,7 @@ package dev.rondo.server.consensus.transaction;
 
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -44,9 +45,9 @@ public final class MetadataEffects implements EffectApplier {
     }
 
     @Override
-    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command) {
+    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command, BorrowedValue value) {
         if (!isMetadata(command)) {
-            return commands.apply(slot, version, nowMs, command);
+            return commands.apply(slot, version, nowMs, command, value);
         }
         slot.setMetadata(Ascii.string(command[1]), command.length > 2 ? command[2] : null);
         return null;

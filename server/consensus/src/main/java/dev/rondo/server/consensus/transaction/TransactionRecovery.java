@@ -3,6 +3,7 @@ package dev.rondo.server.consensus.transaction;
 import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.replication.protocol.EffectApplier;
+import dev.rondo.server.request.BorrowedValue;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
@@ -39,12 +40,12 @@ public final class TransactionRecovery {
     }
 
     /** Applies an effect from a log, and remembers the decision that it removes. */
-    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command) {
+    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command, BorrowedValue value) {
         String removed = MetadataEffects.removedNote(command);
         if (removed != null) {
             remember(removed, slot.metadata().get(removed));
         }
-        return applier.apply(slot, version, nowMs, command);
+        return applier.apply(slot, version, nowMs, value.fill(command));
     }
 
     /** Remembers the decisions in a locked slot. All slots must come here before the first one is settled. */

@@ -14,6 +14,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.HashSet;
 import java.util.Set;
@@ -54,11 +55,19 @@ public final class EffectRunner {
      *
      * @param version the version of the keys that the effect writes
      * @param nowMs the time at which the primary ran the command
+     * @param value the argument that the command lacks
      * @return the error; null if there is none
      */
     public @Nullable String runInSlot(
-            Slot slot, int database, long version, long nowMs, CommandSpec spec, byte[][] command) {
+            Slot slot,
+            int database,
+            long version,
+            long nowMs,
+            CommandSpec spec,
+            byte[][] command,
+            BorrowedValue value) {
         call.beginApplying(slot, version, reply, nowMs);
+        call.borrow(value);
         call.use(slot.database() + database);
         return run(spec, spec.body(), command);
     }
@@ -68,11 +77,13 @@ public final class EffectRunner {
      *
      * @param first the first locked slot; any slot if the effect has no keys
      * @param nowMs the time at which the command ran
+     * @param value the argument that the command lacks
      * @return the error; null if there is none
      */
     public @Nullable String runInKeyspace(
-            Keyspace keyspace, Slot first, long nowMs, CommandSpec spec, byte[][] command) {
+            Keyspace keyspace, Slot first, long nowMs, CommandSpec spec, byte[][] command, BorrowedValue value) {
         call.beginLoading(keyspace, first, reply, nowMs);
+        call.borrow(value);
         return run(spec, requireNonNullElse(spec.aofReplay(), spec.body()), command);
     }
 

@@ -7,6 +7,7 @@ import dev.rondo.server.commit.DatabaseEffects;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.SelectiveRemoval;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,10 @@ public final class Replayer {
      *
      * @param version version for the keys that the command writes
      * @param nowMs time at which the primary ran the command
+     * @param value the argument that the effect lacks
      * @return the error if the command has failed, for example because the replica does not have the key yet
      */
-    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] effect) {
+    public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] effect, BorrowedValue value) {
         int database = DatabaseEffects.databaseOf(effect);
         if (DatabaseEffects.isFlush(effect)) {
             SelectiveRemoval.flush(slot, database, version, false);
@@ -43,6 +45,6 @@ public final class Replayer {
         if (spec == null) {
             throw new IllegalArgumentException("unknown effect " + Ascii.string(command[0]));
         }
-        return own.runner.runInSlot(slot, database, version, nowMs, spec, command);
+        return own.runner.runInSlot(slot, database, version, nowMs, spec, command, value);
     }
 }

@@ -28,6 +28,7 @@ import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.scripting.ScriptCache;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -112,8 +113,8 @@ final class RecoveredGroups {
         return new GroupReplica(groupKeys, state -> {}, () -> commands, salvage.quarantineOf(databases));
     }
 
-    private @Nullable String replay(Slot slot, long version, long atMs, byte[][] effect) {
-        return replayer.apply(slot, version, atMs, effect);
+    private @Nullable String replay(Slot slot, long version, long atMs, byte[][] effect, BorrowedValue value) {
+        return replayer.apply(slot, version, atMs, effect, value);
     }
 
     private void choose(int group, List<StoredGroup> all) throws IOException {

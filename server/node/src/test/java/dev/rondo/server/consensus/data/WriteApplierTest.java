@@ -13,6 +13,7 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.replication.protocol.Effect;
 import dev.rondo.server.replication.protocol.EffectsRecord;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.ScriptCache;
 import dev.rondo.server.types.BuiltIns;
@@ -66,7 +67,7 @@ class WriteApplierTest {
         for (String effect : unit.split("; ", -1)) {
             String[] words = effect.split(" ", -1);
             byte[][] command = Stream.of(words).skip(1).map(Ascii::bytes).toArray(byte[][]::new);
-            effects.add(new Effect(Integer.parseInt(words[0]), 0, command));
+            effects.add(new Effect(Integer.parseInt(words[0]), 0, command, BorrowedValue.NONE));
         }
         applier.apply(new EffectsRecord(0, 0, 0, 1, effects));
     }

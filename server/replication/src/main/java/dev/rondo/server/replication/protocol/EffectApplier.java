@@ -1,6 +1,7 @@
 package dev.rondo.server.replication.protocol;
 
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.request.BorrowedValue;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a primary's effects to this node's replica of a slot. Thread-safe. */
@@ -12,7 +13,13 @@ public interface EffectApplier {
      *
      * @param version the version of the keys that the command writes
      * @param nowMs the time at which the primary ran the command
+     * @param value the argument that the command lacks
      * @return the error if the command has failed; otherwise null
      */
-    @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command);
+    @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command, BorrowedValue value);
+
+    /** The same for a command with all its arguments. */
+    default @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command) {
+        return apply(slot, version, nowMs, command, BorrowedValue.NONE);
+    }
 }

@@ -1,12 +1,15 @@
 package dev.rondo.server.replication.protocol;
 
 import dev.rondo.server.commit.Effects;
+import dev.rondo.server.keyspace.Prefetcher;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.replication.stream.RecordKind;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import dev.rondo.server.replication.stream.Varints;
+import dev.rondo.server.request.BorrowedValue;
+import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +22,15 @@ import java.util.List;
  * @param nowMs the time at which the commands ran
  */
 public record EffectsRecord(int slot, long sequence, long version, long nowMs, List<Effect> effects) {
+
+    /** All commands that store a string have SET as their effect. */
+    private static final int VALUE_OF_SET = 2;
+
+    /** Gets the key that {@link #peekKey} finds, with the {@link Effect#keyspace}. */
+    @FunctionalInterface
+    public interface KeyVisitor {
+        void key(int keyspace, byte[] key);
+    }
 
     /** Starts a record of a stream with the present position of the (locked) slot. */
     public static RecordWriter begin(RecordWriter record, RecordKind kind, Slot slot) {
@@ -76,7 +88,27 @@ public record EffectsRecord(int slot, long sequence, long version, long nowMs, L
         }
     }
 
-    /** Reads the fields after the slot. */
+    /**
+     * Finds what is probably the first key in the fields after the slot, for a {@link Prefetcher}. The visitor gets
+     * nothing if there is no such key. {@link #read} reports a malformed record.
+     */
+    public static void peekKey(RecordReader record, KeyVisitor visitor) {
+        RecordReader fields = record.duplicate();
+        try {
+            fields.skipNumbers(4); // sequence, version, time, number of effects
+            int database = (int) fields.number();
+            fields.skipNumbers(2); // age, number of words
+            fields.skip(fields.count());
+            int length = fields.hasMore() ? fields.count() : 0;
+            if (length > 0 && length <= Prefetcher.MAX_KEY_BYTES) {
+                visitor.key(database, fields.bytes(length));
+            }
+        } catch (IllegalArgumentException malformed) {
+            // This only prepares the caches.
+        }
+    }
+
+    /** Reads the fields after the slot. The result is valid as long as the bytes of the record are. */
     public static EffectsRecord read(int slot, RecordReader fields) {
         long sequence = fields.number();
         long version = fields.number();
@@ -86,11 +118,19 @@ public record EffectsRecord(int slot, long sequence, long version, long nowMs, L
         for (int i = 0; i < count; i++) {
             int keyspace = (int) fields.number();
             long age = fields.number();
+            BorrowedValue value = BorrowedValue.NONE;
             byte[][] words = new byte[fields.count()][];
             for (int word = 0; word < words.length; word++) {
-                words[word] = fields.bytes();
+                int length = fields.count();
+                if (word == VALUE_OF_SET
+                        && BorrowedValue.isSuitable(word, length)
+                        && Ascii.equalsIgnoreCase(words[0], "set")) {
+                    value = fields.borrow(word, length);
+                } else {
+                    words[word] = fields.bytes(length);
+                }
             }
-            effects.add(new Effect(keyspace, version - age, words));
+            effects.add(new Effect(keyspace, version - age, words, value));
         }
         return new EffectsRecord(slot, sequence, version, nowMs, effects);
     }

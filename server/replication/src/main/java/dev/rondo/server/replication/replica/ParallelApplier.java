@@ -20,14 +20,14 @@ public final class ParallelApplier implements AutoCloseable {
 
     private final NodeRuntime runtime;
     private final int maxThreads;
-    private final Consumer<SlotRecord> apply;
+    private final Consumer<List<SlotRecord>> apply;
     private final ExecutorService threads; // each caller waits for its tasks, which bounds the queue
 
     /**
      * @param maxThreads with 1, the caller applies everything itself
-     * @param apply applies one record; called without any lock, on any thread
+     * @param apply applies records in their order; called without any lock, on any thread
      */
-    public ParallelApplier(NodeRuntime runtime, int maxThreads, Consumer<SlotRecord> apply) {
+    public ParallelApplier(NodeRuntime runtime, int maxThreads, Consumer<List<SlotRecord>> apply) {
         this.runtime = runtime;
         this.maxThreads = maxThreads;
         this.apply = apply;
@@ -42,14 +42,14 @@ public final class ParallelApplier implements AutoCloseable {
     public void applyAll(List<SlotRecord> records, int bytes) {
         int count = Math.min(Math.min(maxThreads, records.size()), bytes / MIN_SHARE_BYTES);
         if (count <= 1) {
-            records.forEach(apply);
+            apply.accept(records);
             return;
         }
         List<CompletableFuture<Void>> tasks = new ArrayList<>(count);
         try {
             for (List<SlotRecord> share : divide(records, count)) {
                 if (!share.isEmpty()) {
-                    tasks.add(CompletableFuture.runAsync(() -> share.forEach(apply), this::execute));
+                    tasks.add(CompletableFuture.runAsync(() -> apply.accept(share), this::execute));
                 }
             }
         } finally {

@@ -497,8 +497,8 @@ public final class ReplicaApplier {
     private boolean apply(SlotState state, EffectsRecord record, Effects applied) {
         Slot slot = state.slot();
         for (Effect effect : record.effects()) {
-            byte[][] command = effect.words();
-            String error = applier.apply(slot, effect.version(), record.nowMs(), command);
+            byte[][] command = effect.wordsInPlace();
+            String error = applier.apply(slot, effect.version(), record.nowMs(), command, effect.value());
             if (error != null && !isStateToCome(slot, command)) {
                 log.error(
                         "Slot {}: {} of its primary fails here: {}",
@@ -509,7 +509,8 @@ public final class ReplicaApplier {
                 invalidateDiverged(state);
                 return false;
             }
-            applied.add(effect.version(), command, slot.database());
+            applied.add(effect.version(), record.effects().size() == 1 ? command : effect.words(), slot.database());
+            applied.borrow(effect.value());
         }
         return true;
     }

@@ -3,6 +3,7 @@ package dev.rondo.server.replication.stream;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
+import dev.rondo.server.request.BorrowedValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -88,8 +89,34 @@ public final class RecordReader {
         return (int) slot;
     }
 
+    /** A reader for the unread bytes that has a position of its own. */
+    public RecordReader duplicate() {
+        return new RecordReader(bytes, position, end);
+    }
+
+    public void skipNumbers(int count) {
+        for (int i = 0; i < count; i++) {
+            number();
+        }
+    }
+
+    /** Skips as many bytes as {@link #count} has returned. */
+    public void skip(int length) {
+        position += length;
+    }
+
+    /** As {@link #bytes(int)}, without a copy, for the argument at an index. */
+    public BorrowedValue borrow(int index, int length) {
+        skip(length);
+        return BorrowedValue.inBuffer(index, bytes, position - length, length);
+    }
+
     public byte[] bytes() {
-        int length = count();
+        return bytes(count());
+    }
+
+    /** Reads as many bytes as {@link #count} has returned. */
+    public byte[] bytes(int length) {
         byte[] value = Arrays.copyOfRange(bytes, position, position + length);
         position += length;
         return value;

@@ -121,7 +121,7 @@ public final class SimulatedNode {
                 () -> streamLimitBytes,
                 () -> table,
                 SimulatedCommands::keysOf,
-                (slot, version, nowMs, command) ->
+                (slot, version, nowMs, command, value) ->
                         SimulatedCommands.run(slot, version, command) ? null : "ERR it fails",
                 new SlotEvents(),
                 new NoMessages());

@@ -39,7 +39,8 @@ final class ParallelApplierTest {
 
     @Test
     void severalThreadsApplyALargeMessageAndEachSlotKeepsItsOrder() {
-        try (ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, this::apply)) {
+        try (ParallelApplier threads =
+                new ParallelApplier(NodeRuntime.system(), THREADS, share -> share.forEach(this::apply))) {
             threads.applyAll(records, LARGE_BYTES);
         }
         assertEquals(bySlot(records), bySlot(applied));
@@ -48,7 +49,8 @@ final class ParallelApplierTest {
 
     @Test
     void theCallerAppliesASmallMessageItself() {
-        try (ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, this::apply)) {
+        try (ParallelApplier threads =
+                new ParallelApplier(NodeRuntime.system(), THREADS, share -> share.forEach(this::apply))) {
             threads.applyAll(records, ParallelApplier.MIN_SHARE_BYTES);
         }
         assertEquals(records, List.copyOf(applied));
@@ -58,12 +60,15 @@ final class ParallelApplierTest {
     /** The bus uses the array of the message again as soon as the call ends. */
     @Test
     void aFailureIsReportedOnlyWhenAllThreadsHaveEnded() {
-        try (ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, record -> {
-            if (record.slot() == 0) {
-                throw new OutOfMemoryError();
-            }
-            apply(record);
-        })) {
+        try (ParallelApplier threads = new ParallelApplier(
+                NodeRuntime.system(),
+                THREADS,
+                share -> share.forEach(record -> {
+                    if (record.slot() == 0) {
+                        throw new OutOfMemoryError();
+                    }
+                    apply(record);
+                }))) {
             assertThrows(RuntimeException.class, () -> threads.applyAll(records, LARGE_BYTES));
             long others =
                     records.stream().filter(each -> each.slot() % THREADS != 0).count();
@@ -73,7 +78,8 @@ final class ParallelApplierTest {
 
     @Test
     void aMessageThatArrivesWhileTheNodeStopsIsStillApplied() {
-        ParallelApplier threads = new ParallelApplier(NodeRuntime.system(), THREADS, this::apply);
+        ParallelApplier threads =
+                new ParallelApplier(NodeRuntime.system(), THREADS, share -> share.forEach(this::apply));
         threads.close();
         threads.applyAll(records, LARGE_BYTES);
         assertEquals(bySlot(records), bySlot(applied));

@@ -57,7 +57,14 @@ public record StreamId(long ms, long sequence) implements Comparable<StreamId> {
 
     /** The bytes of {@link #toString}. */
     public byte[] toBytes() {
-        return Ascii.bytes(toString());
+        if (ms < 0 || sequence < 0) { // unsigned
+            return Ascii.bytes(toString());
+        }
+        byte[] text = new byte[Ascii.length(ms) + 1 + Ascii.length(sequence)];
+        int at = Ascii.write(ms, text, 0);
+        text[at] = '-';
+        Ascii.write(sequence, text, at + 1);
+        return text;
     }
 
     /**

@@ -67,11 +67,11 @@ class RaftLeadersTest {
     private Cluster withSlowReplays() {
         Cluster cluster = scenario.prepare(Form.SHARDED, Mode.RAFT, 3);
         for (Machine node : cluster.nodes()) {
-            node.hooks(TestHooks.NONE.withEffects(applier -> (slot, version, nowMs, command) -> {
+            node.hooks(TestHooks.NONE.withEffects(applier -> (slot, version, nowMs, command, value) -> {
                 while (slow.contains(node)) {
                     PlantedBugs.compute(ofMillis(10));
                 }
-                return applier.apply(slot, version, nowMs, command);
+                return applier.apply(slot, version, nowMs, command, value);
             }));
             node.start();
         }

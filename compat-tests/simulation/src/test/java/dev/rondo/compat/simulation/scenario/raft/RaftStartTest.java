@@ -51,9 +51,9 @@ class RaftStartTest {
         cluster.stop(node);
         AtomicBoolean hasApplied = new AtomicBoolean();
         node.hooks(TestHooks.NONE
-                .withEffects(applier -> (slot, version, nowMs, command) -> {
+                .withEffects(applier -> (slot, version, nowMs, command, value) -> {
                     hasApplied.set(true);
-                    return applier.apply(slot, version, nowMs, command);
+                    return applier.apply(slot, version, nowMs, command, value);
                 })
                 .withCommits(mode -> {
                     PlantedBugs.compute(ofSeconds(5));

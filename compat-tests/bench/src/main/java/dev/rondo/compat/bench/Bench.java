@@ -183,6 +183,17 @@ public final class Bench implements Callable<Integer> {
         PolicyBench.run(requiredPeer(), rondo(), memoryBytes() / POLICY_DIVISOR, report);
     }
 
+    @Command(
+            name = "scale",
+            description = "Times filling, saving, a failover, a restart, a refill and a backup of much data.")
+    void scale(
+            @Parameters(paramLabel = "FORM", description = "single or replicated") Form form,
+            @Parameters(paramLabel = "KEYS", description = "the number of keys, with 1 KB each") int count) {
+        checkOptions();
+        require(form == Form.SINGLE || form == Form.REPLICATED, "The form must be single or replicated.");
+        ScaleBench.run(form, count, requiredPeer(), rondo(), report);
+    }
+
     @Command(name = "info", description = "Compares the time of INFO.")
     void info() {
         checkOptions();

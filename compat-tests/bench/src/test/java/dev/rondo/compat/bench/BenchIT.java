@@ -74,5 +74,7 @@ class BenchIT {
         assertHas("| Zipf between scans | ", run(PATH, "policies"));
         assertHas("| INFO all | ", run(PATH, "info"));
         assertHas("| JSON.GET, depth 1 | ", run(PATH, "json"));
+        assertHas("| BGSAVE: slowest write, ms | ", run(PATH, "scale", "single", "1000"));
+        assertHas("| refill of an empty node, s | ", run(PATH, "scale", "replicated", "20000"));
     }
 }

@@ -7,20 +7,28 @@ import dev.rondo.server.bootstrap.process.LogSetup;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Starts nodes of several kinds on loopback, uses them and stops them, so that the JVM records the classes that a start
  * needs. The launcher does this after each build. With the resulting archive, nodes start in half the time or less.
  *
  * <p>It also sends a command of each family. Otherwise their classes would be loaded from the jars at their first use,
- * while the clients of an event loop wait.
+ * while the clients of an event loop wait. Since Java 25, the archive also tells the compiler which code is hot. So the
+ * nodes of both forms get some load.
  */
 final class CdsTrainingRun {
     private static final int TIMEOUT_MS = 5_000;
     /** How many times the nodes are asked whether one has a copy of the other's key, each time for up to 1 s. */
     private static final int ATTEMPTS = 20;
+
+    /** The writes for each form. The compiler's profiles need many, and the classes only one. */
+    private static final int WRITES = Runtime.version().feature() >= 25 ? 40_000 : 1;
+
+    private static final int WRITES_IN_FLIGHT = 8;
 
     /** One command in a line. Its words have no spaces. */
     private static final String COMMANDS =
@@ -60,8 +68,6 @@ final class CdsTrainingRun {
             EVAL return(cjson.encode({string.format('%s',redis.call('GET',KEYS[1]))})) 1 string
             PUBLISH channel message
             CLIENT LIST
-            CLUSTER NODES
-            CLUSTER SHARDS
             COMMAND
             COMMAND DOCS
             CONFIG GET *
@@ -86,6 +92,11 @@ final class CdsTrainingRun {
             for (RondoServer node : cluster.nodes()) {
                 use(node, secret, ATTEMPTS);
             }
+            load(cluster.primaryOf("load"), secret);
+        }
+        try (LocalCluster cluster = LocalCluster.start(2, forClients, forNodes, "cluster-enabled no")) {
+            load(cluster.primary(), secret);
+            sendCommands(cluster.replicas().get(0), secret);
         }
         try (LocalCluster cluster = LocalCluster.start(1, forClients, forNodes, "commit-mode raft")) {
             use(cluster.nodes().get(0), secret, 0);
@@ -106,10 +117,26 @@ final class CdsTrainingRun {
         }
     }
 
+    private static void load(RondoServer server, String password) throws IOException {
+        try (RespClient client = RespClient.connect(Sockets.system(), "127.0.0.1", server.port(), TIMEOUT_MS)) {
+            client.command("AUTH", password);
+            for (int i = 0; i < WRITES; i++) {
+                byte[] key = Ascii.bytes("{load}" + i % (WRITES / 2 + 1));
+                client.send(Ascii.bytes("SET"), key, new byte[1 + i % 200]);
+                CompletableFuture<Object> value = client.send(Ascii.bytes("GET"), key);
+                if (i % WRITES_IN_FLIGHT == 0) {
+                    client.await(value);
+                }
+            }
+        }
+    }
+
     private static void use(RondoServer server, String password, int attempts) throws IOException {
         try (RespClient client = RespClient.connect(Sockets.system(), "127.0.0.1", server.port(), TIMEOUT_MS)) {
             client.command("HELLO", "2", "AUTH", "default", password);
             client.command("CLUSTER", "SLOTS");
+            client.command("CLUSTER", "NODES");
+            client.command("CLUSTER", "SHARDS");
             client.command("CLUSTER", "INFO");
             client.command("INFO");
             for (int i = 0; i < attempts && !isCopied(client, "key" + i); i++) {

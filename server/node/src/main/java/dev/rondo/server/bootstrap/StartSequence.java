@@ -48,11 +48,11 @@ record StartSequence(
         form.startTasks();
         backups.start();
         health.startWatching();
-        log.info(
-                "Ready to serve on port {} ({}, {})",
-                ports.listener().port(),
-                form.describe(),
-                core.setup.platform().sockets().multiplexer());
+        String multiplexer = core.setup.platform().sockets().multiplexer();
+        if (multiplexer.equals("nio")) {
+            log.info("Netty's native library is not available here, so the node uses Java's sockets, which are slower");
+        }
+        log.info("Ready to serve on port {} ({}, {})", ports.listener().port(), form.describe(), multiplexer);
     }
 
     private void open(CoreParts core) throws StartException, IOException, InterruptedException {

@@ -402,8 +402,13 @@ public final class RaftGroup {
      */
     public void disconnectedFrom(long node) {
         if (role == Role.FOLLOWER && leader != null && leader.node() == node) {
-            fastTicks = 2 * options.electionTicks(); // time for several attempts
+            expectNoLeader();
         }
+    }
+
+    /** There is probably no leader, so the election timer runs faster for a while. */
+    public void expectNoLeader() {
+        fastTicks = 2 * options.electionTicks(); // time for several attempts
     }
 
     /** Sets what the caller does with entries before it passes them to this member. The leader learns it. */

@@ -104,7 +104,7 @@ public final class RaftNode {
         }
     }
 
-    private void host(int group, StoredState stored) {
+    private GroupDriver host(int group, StoredState stored) {
         if (group >= groups.length) {
             throw new IllegalArgumentException("The Raft log has group " + group
                     + ", but the cluster has only groups 0 to " + (groups.length - 1));
@@ -113,6 +113,7 @@ public final class RaftNode {
         GroupDriver driver = new GroupDriver(group, this, member, stored.snapshot());
         groups[group] = driver;
         touch(driver);
+        return driver;
     }
 
     // ---- for any thread ----
@@ -168,7 +169,7 @@ public final class RaftNode {
             }
             StoredState initial = StoredState.ofNewGroup(members);
             writer.add(new GroupStore.Checkpoint(group, initial.snapshot()), () -> answer.complete(true));
-            host(group, initial);
+            host(group, initial).group().expectNoLeader();
         });
     }
 

@@ -48,7 +48,7 @@ final class StoreWriter {
         add(record, stored, true);
     }
 
-    /** @param isAwaitedNow false if the write may wait a moment for further records */
+    /** Adds a record. Unless {@code isAwaitedNow}, the write may wait a moment for further records. */
     void add(GroupStore.Change record, Runnable stored, boolean isAwaitedNow) {
         isAwaited |= isAwaitedNow;
         records.add(record);

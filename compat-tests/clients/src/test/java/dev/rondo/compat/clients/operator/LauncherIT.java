@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
+import dev.rondo.compat.testkit.RondoNodes;
+import dev.rondo.compat.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,6 +56,34 @@ class LauncherIT {
             Result result = rondo(Map.of("RONDO_OSV_DATABASE", missing, "JAVA_HOME", folder.toString()), command);
 
             assertEquals(2, result.exitCode(), result.output());
+        }
+    }
+
+    @Test
+    void aNodeRunsWithoutShenandoahAndNativeLibrariesAndSaysSoOnce() throws Exception {
+        Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
+        Path real = Path.of(System.getProperty("java.home"), "bin", "java");
+        Files.writeString(java, "#!/bin/sh\ncase $* in *Shenandoah*) exit 1 ;; esac\nexec " + real + " \"$@\"\n");
+        assertTrue(java.toFile().setExecutable(true));
+        List<String> program = List.of(
+                "env",
+                "JAVA_HOME=" + folder,
+                "RONDO_JAVA_OPTS=-Dio.netty.transport.noNative=true",
+                RepositoryRoot.find().resolve("rondo").toString(),
+                "server");
+
+        try (ServerProcess node = RondoNodes.plainOf(program)) {
+            assertEquals("OK", node.ask("SET", "a", "1").asText());
+            node.stop();
+            for (String notice : List.of("lacks the collector Shenandoah", "native library is not available")) {
+                assertEquals(
+                        1,
+                        node.output()
+                                .lines()
+                                .filter(line -> line.contains(notice))
+                                .count(),
+                        node.output());
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ class TransactionRecoveryTest {
     private final Slot home = keyspace.slot(ID.home());
     private final Slot slot = keyspace.slot(RESERVATION.slot());
     private final List<Slot> changed = new ArrayList<>();
-    private final TransactionRecovery recovery = new TransactionRecovery((target, version, nowMs, command) -> {
+    private final TransactionRecovery recovery = new TransactionRecovery((target, version, nowMs, command, value) -> {
         changed.add(target);
         return null;
     });
@@ -45,10 +46,10 @@ class TransactionRecoveryTest {
             SlotEffects effects = new SlotEffects(
                     RESERVATION, List.<byte[][]>of(new byte[][] {Ascii.bytes("DEL"), Ascii.bytes("key")}));
             byte[] note = TransactionCodec.encode(new Decision(ID, List.of(effects)));
-            recovery.apply(home, 1, 1, MetadataEffects.note(Decision.note(ID), note));
+            recovery.apply(home, 1, 1, MetadataEffects.note(Decision.note(ID), note), BorrowedValue.NONE);
         }
         if (decision.equals("forgotten")) {
-            recovery.apply(home, 2, 2, MetadataEffects.withoutNote(Decision.note(ID)));
+            recovery.apply(home, 2, 2, MetadataEffects.withoutNote(Decision.note(ID)), BorrowedValue.NONE);
         }
         slot.reset(lastChange, 1);
         if (isReserved) {

@@ -75,7 +75,7 @@ class CheckpointFileTest {
 
     private static GroupReplica stateOf(Databases of) {
         GroupKeys keys =
-                new SlotRange(of, GROUP, () -> fail("no record comes"), (slot, version, nowMs, effect) -> null);
+                new SlotRange(of, GROUP, () -> fail("no record comes"), (slot, version, nowMs, effect, value) -> null);
         return new GroupReplica(keys, state -> {}, () -> fail("no record comes"), new Quarantine(of));
     }
 

@@ -22,6 +22,12 @@ class OneGroupTest {
     private LeaderTerm term;
 
     private void start(Acknowledgement level, int nodes) {
+        found(level, nodes);
+        awaitLeader(5000);
+        cluster.runFor(500);
+    }
+
+    private void found(Acknowledgement level, int nodes) {
         NodeOptions options = NodeOptions.of(1, level, 32L * LOG_BYTES);
         cluster = new SimulatedCluster(SimulatedCluster.Setting.intact(options), new SplittableRandom(1));
         cluster.network.calm();
@@ -29,8 +35,6 @@ class OneGroupTest {
             cluster.add(number);
         }
         cluster.found(0);
-        awaitLeader(5000);
-        cluster.runFor(500);
     }
 
     private void awaitLeader(int maxMs) {
@@ -73,6 +77,25 @@ class OneGroupTest {
         assertEquals(0, term.committed());
         stallDisks(false);
         cluster.runUntil("the commit", () -> term.committed() == 1 && term.acknowledged() == 1);
+    }
+
+    @Test
+    void syncsThatNoReplyWaitsForAreShared() {
+        start(Acknowledgement.IN_MEMORY, 3);
+        int before = leader.store.writes;
+        for (int ms = 0; ms < 200; ms++) {
+            write(1);
+            cluster.runFor(1);
+        }
+        assertTrue(leader.store.writes - before <= 200 / 5 + 1, leader.store.writes - before + " syncs");
+        cluster.runUntil("the commit without a further write", 50, () -> term.committed() == 200);
+    }
+
+    @Test
+    void aNewGroupDoesNotWaitForAnElectionTimeout() {
+        found(Acknowledgement.SYNCED, 3);
+        NodeOptions options = NodeOptions.of(1, Acknowledgement.SYNCED, LOG_BYTES);
+        awaitLeader((int) options.tick().toMillis() * options.raft().electionTicks() * 3 / 4);
     }
 
     @Test
@@ -221,5 +244,26 @@ class OneGroupTest {
         }
         assertAllHave(200);
         assertTrue(term.isOver());
+    }
+
+    @Test
+    void failoversDoNotGetSlowerWithEachElection() {
+        start(Acknowledgement.SYNCED, 3);
+        int rounds = 200;
+        int totalMs = 0;
+        for (int round = 1; round <= rounds; round++) {
+            writeAndCommit(1);
+            SimulatedNode crashed = leader;
+            crashed.crash();
+            for (; cluster.leader(0) == null; totalMs += 10) {
+                cluster.runFor(10);
+            }
+            awaitLeader(0);
+            crashed.start();
+            assertAllHave(round);
+            cluster.runFor(500);
+        }
+        // The smaller of two timeouts between 1 and 2 s is 1.33 s on average.
+        assertEquals(1330, totalMs / rounds, 100);
     }
 }

@@ -19,6 +19,7 @@ public final class SimulatedStore implements GroupStore {
     private int room = Integer.MAX_VALUE;
 
     int reads;
+    int writes;
     private int checkpoints;
 
     /** The number of checkpoints that were stored, with those that found a group. */
@@ -65,6 +66,7 @@ public final class SimulatedStore implements GroupStore {
 
     @Override
     public void write(List<Change> records) throws IOException {
+        writes++;
         for (Change each : records) {
             if (room == 0) {
                 throw new IOException("the disk is broken");

@@ -141,6 +141,18 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void onlySmallWritesGetZerosAheadOfThem() throws IOException {
+        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, 64 << 20, random);
+        log.write(List.of(founded(1)));
+        long grown = folder.sizeBytes();
+        log.write(entries(1, 1, 3));
+        assertEquals(grown, folder.sizeBytes());
+
+        log.write(List.of(entry(1, 4, "x".repeat(2 << 20))));
+        assertEquals(2 << 20, folder.sizeBytes(), 1000);
+    }
+
+    @Test
     void storedGroupsAreTakenOnce() throws IOException {
         WriteAheadLog log = open();
         log.groups();

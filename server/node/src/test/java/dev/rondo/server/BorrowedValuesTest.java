@@ -153,4 +153,15 @@ class BorrowedValuesTest {
                 .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.getId()))
                 .sum();
     }
+
+    @Test
+    void theLogOfAReplicaHasTheValues() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(2, "appendonly yes", "commit-mode replica");
+                WireClient client = new WireClient(cluster.primaryOf("k").port())) {
+            for (int size : SIZES) {
+                assertEquals("OK", String.valueOf(client.call("SET", "k", text(size))));
+                assertEquals(List.of(1L, 1L), client.call("WAITAOF", "1", "1", "10000"), size + " bytes");
+            }
+        }
+    }
 }

@@ -127,9 +127,11 @@ final class ScaleBench {
         LongSupplier finished = () -> product instanceof Peer
                 ? field(primary, "aof_rewrites") - field(primary, "aof_rewrite_in_progress")
                 : field(primary, "raft_checkpoints_written");
-        for (long before = finished.getAsLong(); finished.getAsLong() == before; ) {
+        long before = finished.getAsLong();
+        await(() -> {
             writeAll();
-        }
+            return finished.getAsLong() != before;
+        });
     }
 
     private void refill(ServerProcess node) {
@@ -177,7 +179,10 @@ final class ScaleBench {
     private static long field(ServerProcess server, String name) {
         Matcher value = Pattern.compile("(?m)^" + name + ":(\\d+)")
                 .matcher(server.ask("INFO", "everything").asText());
-        return value.find() ? Long.parseLong(value.group(1)) : 0;
+        if (!value.find()) {
+            throw new IllegalStateException("INFO has no field " + name);
+        }
+        return Long.parseLong(value.group(1));
     }
 
     /** Waits until a node serves all keys itself. The peer ignores RONDO LOCAL. */

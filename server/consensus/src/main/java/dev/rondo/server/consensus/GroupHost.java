@@ -8,8 +8,8 @@ import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.node.Environment;
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.raft.node.Network;
+import dev.rondo.raft.node.RaftLoop;
 import dev.rondo.raft.node.RaftNode;
-import dev.rondo.raft.node.RaftThread;
 import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.routing.DiskReport;
@@ -77,7 +77,7 @@ final class GroupHost implements AutoCloseable {
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final MemberIdFile identities;
     private final RaftNode node;
-    private final RaftThread thread;
+    private final RaftLoop thread;
     private final ExecutorService writer;
     private volatile boolean isStuck;
     private final int groupCount;
@@ -133,7 +133,7 @@ final class GroupHost implements AutoCloseable {
                 data.options().withElectionTimeout(electionTimeout),
                 new Environment(store, writer, network, runtime::nanoTime, runtime.newRandom()),
                 data.stateMachine());
-        this.thread = new RaftThread(runtime, node, loop);
+        this.thread = new RaftLoop(runtime, node, loop);
         this.servedTransfer = node::transfer;
     }
 

@@ -171,7 +171,7 @@ public final class CallEffects {
             if (call.isInGroup()) {
                 budget.count(call.arguments());
             }
-            add(call.effectSlot(), call.argumentsInPlace(), call.keyspace().database());
+            add(call.effectSlot(), call.argumentsWithGap(), call.keyspace().database());
         }
     }
 
@@ -188,6 +188,6 @@ public final class CallEffects {
                 && call.callerOrNull() != null
                 && call.spec().is(Flag.WRITE)
                 && call.spec().hasKeys();
-        changes.incomplete(namesItsKeys ? call.argumentsInPlace() : null);
+        changes.incomplete(namesItsKeys ? call.argumentsWithGap() : null);
     }
 }

@@ -146,7 +146,7 @@ public final class CallKeys {
     /** The removal of such a key can't wait, because a replay would find it. The request bounds its size. */
     private boolean isKeyOfWrite(byte[] key) {
         return !call.spec().is(Flag.READONLY)
-                && (!call.spec().readsUnnamedKeys(call.argumentsInPlace())
+                && (!call.spec().readsUnnamedKeys(call.argumentsWithGap())
                         || call.spec().keysOrNone(call.arguments()).stream()
                                 .anyMatch(named -> Arrays.equals(named, key)));
     }

@@ -117,6 +117,6 @@ final class EffectBudget {
     /** Whether the command has kept to what it has announced. */
     boolean isKept() {
         return ownEffects <= 1 + announcedEffects
-                && ownBytes <= call.borrowed().sizeOf(call.argumentsInPlace()) + WORDS_BYTES + announcedBytes;
+                && ownBytes <= call.borrowed().sizeOf(call.argumentsWithGap()) + WORDS_BYTES + announcedBytes;
     }
 }

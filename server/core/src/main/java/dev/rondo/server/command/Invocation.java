@@ -95,7 +95,7 @@ public abstract sealed class Invocation permits Call {
         group = newGroup;
     }
 
-    /** Sets the argument that the only command of this call lacks. */
+    /** Sets the bytes of the argument that is null in the only command of this call. */
     public void borrow(BorrowedValue value) {
         borrowed = value;
     }
@@ -175,7 +175,7 @@ public abstract sealed class Invocation permits Call {
     }
 
     /** As {@link #arguments}, but a {@link #borrowed} one is null, and is not copied. Effects may contain it so. */
-    public byte[][] argumentsInPlace() {
+    public byte[][] argumentsWithGap() {
         return arguments;
     }
 
@@ -190,7 +190,7 @@ public abstract sealed class Invocation permits Call {
     /** An argument as the {@linkplain StringValue value} for one key. */
     public Object valueToStore(int index) {
         byte[] argument = arguments[index];
-        return argument == null ? borrowed.forKey() : StringValue.of(argument);
+        return argument == null ? borrowed.moveToKey() : StringValue.of(argument);
     }
 
     public int count() {

@@ -115,7 +115,7 @@ public final class Effects {
     public long sizeBytes() {
         long bytes = 0;
         for (int i = 0; i < size; i++) {
-            bytes += borrowed.sizeOf(commandInPlace(i));
+            bytes += borrowed.sizeOf(commandWithGap(i));
         }
         return bytes;
     }
@@ -140,11 +140,11 @@ public final class Effects {
 
     /** The name and arguments. They must not be changed. */
     public byte[][] command(int index) {
-        return borrowed.fill(commandInPlace(index));
+        return borrowed.fill(commandWithGap(index));
     }
 
     /** As {@link #command}, for encoding it: the {@link #borrowed} argument is null, and is not copied. */
-    public byte[][] commandInPlace(int index) {
+    public byte[][] commandWithGap(int index) {
         return index == 0 ? Objects.requireNonNull(firstCommand) : commands[index];
     }
 

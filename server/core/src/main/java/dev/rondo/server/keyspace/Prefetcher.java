@@ -8,9 +8,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the keys of a pipeline or a log into the processor's caches. Each step from a key to its value waits for memory. These
- * waits overlap if each loop does one step for all keys (Chen et al., "Improving Hash Join Performance through
- * Prefetching", ICDE 2004). It reads without locks, so no decision depends on what it reads. Confined to one thread.
+ * Loads the keys of a pipeline or a log into the processor's caches. Each step from a key to its value waits for
+ * memory. These waits overlap if each loop does one step for all keys (Chen et al., "Improving Hash Join Performance
+ * through Prefetching", ICDE 2004). It reads without locks, so no decision depends on what it reads. Confined to one
+ * thread.
  */
 public final class Prefetcher {
     /** Minimum number of keys. With fewer, the waits overlap too little to pay for the walk. */

@@ -62,7 +62,7 @@ public final class BorrowedValue {
     }
 
     /** The value for a key. A slot copies it from a buffer, but keeps chunks. Only one key may get it. */
-    public Object forKey() {
+    public Object moveToKey() {
         pool = ChunkPool.NONE;
         return bytes();
     }

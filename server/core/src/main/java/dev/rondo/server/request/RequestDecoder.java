@@ -30,6 +30,9 @@ public final class RequestDecoder {
     static final int MAX_UNAUTHENTICATED_ARGUMENTS = 10;
     static final int MAX_UNAUTHENTICATED_BULK_BYTES = 16 * 1024;
 
+    /** While a large argument arrives, the memory budget is asked again after so many bytes. */
+    private static final int CHECKED_BYTES = 1 << 20;
+
     private static final int FIRST_ARRAY_ARGUMENTS = 1024;
     private static final int ARRAY_OVERHEAD_BYTES = 24;
     private static final int MAX_USUAL_ARGUMENTS = 64;
@@ -95,7 +98,7 @@ public final class RequestDecoder {
         pool = chunks;
     }
 
-    /** The argument that the last request lacks. It is valid until the input changes. */
+    /** The bytes of the argument that is null in the last request. They are valid until the input changes. */
     public BorrowedValue takeValue() {
         BorrowedValue taken = value;
         value = BorrowedValue.NONE;
@@ -341,7 +344,8 @@ public final class RequestDecoder {
 
     /** Takes a piece of an argument out of the input, or begins to skip the request. */
     private void keep(StringBytes piece) {
-        if (bulkLength > MemoryBudget.UNRESERVED_BYTES && !hasRoom()) {
+        boolean isDue = bulkReceived == 0 || bulkReceived % CHECKED_BYTES + piece.length() >= CHECKED_BYTES;
+        if (bulkLength > MemoryBudget.UNRESERVED_BYTES && isDue && !hasRoom()) {
             skip();
             return;
         }
@@ -366,7 +370,7 @@ public final class RequestDecoder {
         return hasRoom;
     }
 
-    /** Returns the array for a complete argument; null if it is borrowed. A slot has no chunks for a short string. */
+    /** Returns the array for a complete argument; null if it is borrowed, as a value that a key keeps in chunks is. */
     private byte @Nullable [] join(ChunkedString whole) {
         pieces = null;
         if (borrows

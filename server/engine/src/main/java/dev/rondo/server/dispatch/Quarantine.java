@@ -84,7 +84,7 @@ public final class Quarantine {
      */
     void check(Call call) {
         boolean hasAny = call.keyspace().memory().quarantined().keys() > 0;
-        if (hasAny && !isExempt(call) && blocks(call.database(), call.spec(), call.argumentsInPlace())) {
+        if (hasAny && !isExempt(call) && blocks(call.database(), call.spec(), call.argumentsWithGap())) {
             throw new CommandException(Errors.QUARANTINED);
         }
     }

@@ -54,7 +54,7 @@ public final class CommandLog {
         maxBytes = (int) Math.min(bytes, Integer.MAX_VALUE);
     }
 
-    /** Adds an entry. {@code value} is the argument that {@code arguments} lacks. */
+    /** Adds an entry. {@code value} has the bytes of the argument that is null. */
     public synchronized void add(
             long second, long cost, byte[][] arguments, BorrowedValue value, String address, String name) {
         entries.addFirst(new Entry(nextId++, second, cost, cut(arguments, value), address, name));

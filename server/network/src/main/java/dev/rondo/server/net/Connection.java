@@ -520,7 +520,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     void countIfSuspended(byte[][] request) {
         if (suspended) {
             long bytes = 0;
-            for (byte[] argument : request) { // null if there was no room for a borrowed one
+            for (byte[] argument : request) { // a borrowed value is null if the heap had no room for a copy
                 bytes += WAITING_ARGUMENT_BYTES + (argument == null ? 0 : argument.length);
             }
             suspendedBytes(bytes > SMALL_REQUEST_BYTES ? bytes : 0);

@@ -66,7 +66,7 @@ final class RequestBatch {
         return requests;
     }
 
-    /** The argument that the request at {@code index} lacks. */
+    /** The bytes of the argument that is null in the request at {@code index}. */
     BorrowedValue value(int index) {
         return values[index];
     }

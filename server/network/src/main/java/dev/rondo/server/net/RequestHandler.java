@@ -38,7 +38,7 @@ public interface RequestHandler {
      */
     void request(Connection connection, byte[][] arguments, ReplyWriter reply);
 
-    /** The same for a request that lacks an argument. A handler that keeps the request must fill it in. */
+    /** The same for a request with a borrowed value. A handler that keeps the request must fill that in. */
     default void request(Connection connection, byte[][] arguments, BorrowedValue value, ReplyWriter reply) {
         request(connection, value.wholeRequest(arguments), reply);
     }

@@ -412,7 +412,10 @@ public final class Transport implements AutoCloseable {
         peer(node).cut(null);
     }
 
-    /** The thread that sends and receives the messages of {@link Purpose#CONTROL}. Its tasks must not block. */
+    /**
+     * The thread that sends and receives the messages of {@link Purpose#CONTROL}. While one of its tasks waits, the
+     * peers hear nothing from this node. That is the truth only if Raft waits, so no other task may.
+     */
     public ScheduledExecutorService controlLoop() {
         return controlLoop;
     }

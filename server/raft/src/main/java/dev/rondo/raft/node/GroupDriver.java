@@ -260,12 +260,13 @@ final class GroupDriver {
         }
     }
 
-    /** If replies need only the memory of a majority, each of them would otherwise cost a sync on every node. */
+    /** Whether the sync is urgent. It is not for writes whose replies need only the memory of a majority. */
     private boolean isSyncAwaited(Output output) {
         return node.options().raft().acknowledgement() != Acknowledgement.IN_MEMORY
                 || group.members().voters().size() == 1
                 || output.hardState() != null
                 || output.restore() != null
+                || output.entries().stream().anyMatch(entry -> !(entry.content() instanceof Entry.Command))
                 || unsyncedBytes >= maxEntryBytes;
     }
 

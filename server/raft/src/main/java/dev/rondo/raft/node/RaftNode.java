@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * All Raft groups of a node. One thread, the <em>raft thread</em>, calls {@link #run} again and again, and does all the
- * work. {@link RaftThread} is such a thread. All other methods can be called on any thread and do not block. Their
+ * work. {@link RaftLoop} is such a thread. All other methods can be called on any thread and do not block. Their
  * answers come on the raft thread.
  *
  * <p>If anything fails, such as a write to the disk, the whole node stops for good: nobody knows what it has promised.

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 final class StoreWriter {
     private static final int MAX_WAITING_ACTIONS = 100_000;
 
-    /** Writes that nobody waits for are at least this far apart. */
+    /** Writes that are not urgent are at least this far apart. So one sync serves many records. */
     private static final long LINGER_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private record Read(int group, long index, long maxBytes, Consumer<List<Entry>> reader) {}
@@ -30,7 +30,7 @@ final class StoreWriter {
     private List<Runnable> whenStored = new ArrayList<>();
     private final List<Read> reads = new ArrayList<>();
     private boolean isWriting;
-    private boolean isAwaited; // whether one of the records is
+    private boolean isAwaited; // whether somebody waits for one of the records
     private long lingersUntilNs;
 
     /**

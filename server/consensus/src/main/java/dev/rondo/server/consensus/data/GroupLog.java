@@ -360,7 +360,7 @@ public final class GroupLog {
 
     private synchronized void markDirty(Effects effects) {
         for (int i = 0; i < effects.size(); i++) {
-            markDirty(DatabaseEffects.commandOf(effects.commandInPlace(i)));
+            markDirty(DatabaseEffects.commandOf(effects.commandWithGap(i)));
         }
     }
 

@@ -80,15 +80,15 @@ public final class SlotRange implements GroupKeys {
     public void addSlots(EffectsRecord write, List<Effect> some, SlotLocks locks) {
         locks.add(slots.get(write.slot() - firstSlot()));
         for (Effect effect : some) {
-            if (!MetadataEffects.isMetadata(effect.wordsInPlace())) {
-                commands.get().keysOf(DatabaseEffects.commandOf(effect.wordsInPlace())); // throws if they are unknown
+            if (!MetadataEffects.isMetadata(effect.wordsWithGap())) {
+                commands.get().keysOf(DatabaseEffects.commandOf(effect.wordsWithGap())); // throws if they are unknown
             }
         }
     }
 
     @Override
     public @Nullable String run(EffectsRecord write, Effect effect, SlotLocks locks) {
-        return effects.apply(locks.first(), effect.version(), write.nowMs(), effect.wordsInPlace(), effect.value());
+        return effects.apply(locks.first(), effect.version(), write.nowMs(), effect.wordsWithGap(), effect.value());
     }
 
     // ---- checkpoints ----

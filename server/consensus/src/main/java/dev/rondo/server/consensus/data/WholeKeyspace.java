@@ -96,7 +96,7 @@ public final class WholeKeyspace implements GroupKeys {
     }
 
     private void addSlots(Effect effect, SlotLocks locks) {
-        byte[][] command = effect.wordsInPlace();
+        byte[][] command = effect.wordsWithGap();
         CommandSpec spec = WriteApplier.specOf(commands.get(), command);
         Keyspace keyspace = database(effect.keyspace());
         if (spec.isWholeKeyspace()) {
@@ -133,7 +133,7 @@ public final class WholeKeyspace implements GroupKeys {
     @Override
     public @Nullable String run(EffectsRecord write, Effect effect, SlotLocks locks) {
         Keyspace keyspace = database(effect.keyspace());
-        byte[][] command = effect.wordsInPlace();
+        byte[][] command = effect.wordsWithGap();
         CommandSpec spec = WriteApplier.specOf(commands.get(), command);
         switch (spec.fullName()) {
             case "flushdb" -> keyspace.replayFlush(write.nowMs(), Slot::isLockedByMe);

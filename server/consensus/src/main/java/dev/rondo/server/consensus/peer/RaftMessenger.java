@@ -75,7 +75,7 @@ public final class RaftMessenger implements PeerSender, Network {
     }
 
     /**
-     * The transport makes the body, because that could delay the heartbeats of the raft thread.
+     * The transport makes the body. So a bulk message is encoded on another loop, and delays no heartbeat.
      *
      * @param sizeBytes about the size of the body
      */

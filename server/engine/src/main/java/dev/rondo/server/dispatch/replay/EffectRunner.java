@@ -55,7 +55,7 @@ public final class EffectRunner {
      *
      * @param version the version of the keys that the effect writes
      * @param nowMs the time at which the primary ran the command
-     * @param value the argument that the command lacks
+     * @param value the bytes of the argument that is null in the command
      * @return the error; null if there is none
      */
     public @Nullable String runInSlot(
@@ -77,7 +77,7 @@ public final class EffectRunner {
      *
      * @param first the first locked slot; any slot if the effect has no keys
      * @param nowMs the time at which the command ran
-     * @param value the argument that the command lacks
+     * @param value the bytes of the argument that is null in the command
      * @return the error; null if there is none
      */
     public @Nullable String runInKeyspace(

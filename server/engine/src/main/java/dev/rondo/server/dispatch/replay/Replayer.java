@@ -30,7 +30,7 @@ public final class Replayer {
      *
      * @param version version for the keys that the command writes
      * @param nowMs time at which the primary ran the command
-     * @param value the argument that the effect lacks
+     * @param value the bytes of the argument that is null in the effect
      * @return the error if the command has failed, for example because the replica does not have the key yet
      */
     public @Nullable String apply(Slot slot, long version, long nowMs, byte[][] effect, BorrowedValue value) {

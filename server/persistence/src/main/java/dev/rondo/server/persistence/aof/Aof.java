@@ -112,7 +112,7 @@ public final class Aof implements AofJournal.Target {
 
         @Override
         public byte[][] command(int index) {
-            return effects.commandInPlace(index);
+            return effects.commandWithGap(index);
         }
 
         @Override

@@ -424,12 +424,12 @@ public final class AofJournal implements Journal, BaseListener {
 
         @Override
         public int database(int index) {
-            return DatabaseEffects.databaseOf(effects.commandInPlace(index));
+            return DatabaseEffects.databaseOf(effects.commandWithGap(index));
         }
 
         @Override
         public byte[][] command(int index) {
-            return DatabaseEffects.commandOf(effects.commandInPlace(index));
+            return DatabaseEffects.commandOf(effects.commandWithGap(index));
         }
 
         @Override

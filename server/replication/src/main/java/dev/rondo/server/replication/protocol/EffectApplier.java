@@ -13,7 +13,7 @@ public interface EffectApplier {
      *
      * @param version the version of the keys that the command writes
      * @param nowMs the time at which the primary ran the command
-     * @param value the argument that the command lacks
+     * @param value the bytes of the argument that is null in the command
      * @return the error if the command has failed; otherwise null
      */
     @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command, BorrowedValue value);

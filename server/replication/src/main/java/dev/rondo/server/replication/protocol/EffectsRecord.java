@@ -56,7 +56,7 @@ public record EffectsRecord(int slot, long sequence, long version, long nowMs, L
                 + Varints.sizeOf(nowMs)
                 + Varints.sizeOf(effects.size());
         for (int i = 0; i < effects.size(); i++) {
-            byte[][] command = effects.commandInPlace(i);
+            byte[][] command = effects.commandWithGap(i);
             size += Varints.sizeOf(effects.database(i));
             size += Varints.sizeOf(position.lastVersion() - effects.version(i));
             size += Varints.sizeOf(command.length);
@@ -77,7 +77,7 @@ public record EffectsRecord(int slot, long sequence, long version, long nowMs, L
         at = Varints.write(array, at, nowMs);
         at = Varints.write(array, at, effects.size());
         for (int i = 0; i < effects.size(); i++) {
-            byte[][] command = effects.commandInPlace(i);
+            byte[][] command = effects.commandWithGap(i);
             at = Varints.write(array, at, effects.database(i));
             at = Varints.write(array, at, position.lastVersion() - effects.version(i));
             at = Varints.write(array, at, command.length);

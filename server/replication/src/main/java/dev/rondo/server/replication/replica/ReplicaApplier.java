@@ -488,6 +488,7 @@ public final class ReplicaApplier {
             journal.applied(applied, record.nowMs());
         } finally {
             applied.clear(); // a large value must not stay in memory until the next record
+            record.effects().forEach(effect -> effect.value().end());
         }
         recordsApplied.increment();
         return true;
@@ -497,7 +498,7 @@ public final class ReplicaApplier {
     private boolean apply(SlotState state, EffectsRecord record, Effects applied) {
         Slot slot = state.slot();
         for (Effect effect : record.effects()) {
-            byte[][] command = effect.wordsInPlace();
+            byte[][] command = effect.wordsWithGap();
             String error = applier.apply(slot, effect.version(), record.nowMs(), command, effect.value());
             if (error != null && !isStateToCome(slot, command)) {
                 log.error(

@@ -131,7 +131,7 @@ final class StringCommands {
             set(call, call.argument(1), 2);
             call.reply().ok();
         } else {
-            setWithOptions(call, StringOptions.ofSet(call.argumentsInPlace()));
+            setWithOptions(call, StringOptions.ofSet(call.argumentsWithGap()));
         }
     }
 
@@ -152,7 +152,7 @@ final class StringCommands {
         Entry entry = call.keys().overwrite(key, present, call.valueToStore(valueAt), /* keepExpiry= */ true);
         call.events().publish(EventClass.STRING, "set", key);
         expireAt(call, entry, atMs);
-        propagateSet(call, key, call.argumentsInPlace()[valueAt], atMs, false);
+        propagateSet(call, key, call.argumentsWithGap()[valueAt], atMs, false);
     }
 
     private static void setWithOptions(Call call, StringOptions options) {
@@ -177,7 +177,7 @@ final class StringCommands {
         } else {
             call.keys().overwrite(key, present, call.valueToStore(2), options.keepTtl());
             call.events().publish(EventClass.STRING, "set", key);
-            propagateSet(call, key, call.argumentsInPlace()[2], Entry.NO_EXPIRY, options.keepTtl());
+            propagateSet(call, key, call.argumentsWithGap()[2], Entry.NO_EXPIRY, options.keepTtl());
         }
         if (!options.get()) {
             call.reply().ok();
@@ -192,7 +192,11 @@ final class StringCommands {
         }
     }
 
-    /** Propagates a SET. {@code keepTtl} counts only if the expiry is {@link Entry#NO_EXPIRY}. */
+    /**
+     * Propagates a SET. {@code keepTtl} counts only if the expiry is {@link Entry#NO_EXPIRY}.
+     *
+     * @param value null if the call has borrowed it
+     */
     static void propagateSet(Call call, byte[] key, byte[] value, long expireAtMs, boolean keepTtl) {
         if (expireAtMs != Entry.NO_EXPIRY) {
             call.effects().propagate(SET, key, value, PXAT, Ascii.decimal(expireAtMs));
@@ -211,7 +215,7 @@ final class StringCommands {
         }
         call.memory().requireRoomToCopy(call.argumentLength(2));
         set(call, key, 2);
-        call.effects().propagate(SET, key, call.argumentsInPlace()[2]);
+        call.effects().propagate(SET, key, call.argumentsWithGap()[2]);
         call.reply().integer(1);
     }
 

@@ -45,7 +45,7 @@ final class Block {
     }
 
     private final byte[] first = new byte[CHUNK_BYTES]; // the header gets the place before the first segment
-    private byte @Nullable [] second; // kept, because each long value can cross the end of the first one
+    private byte @Nullable [] second; // reused, so that a block that outgrows the first chunk makes no garbage
     private final List<Segment> segments = new ArrayList<>();
     private long segmentBytes;
     private long sharedBytes; // of the arguments that are not copied
@@ -137,11 +137,14 @@ final class Block {
         }
     }
 
-    /** The count must be below the size of a chunk. */
     private void copy(byte[] array, int offset, int count) {
-        ensure(count + 2);
-        System.arraycopy(array, offset, chunk, at, count);
-        at += count;
+        for (int done = 0; done < count; ) {
+            ensure(1);
+            int piece = Math.min(count - done, chunk.length - at);
+            System.arraycopy(array, offset + done, chunk, at, piece);
+            at += piece;
+            done += piece;
+        }
     }
 
     /** Adds a note to the unit, before its commands. */

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * Runs a {@link RaftNode} on an event loop. If that loop also carries the node's messages, a message and its answer
  * need no change of thread. Such a change costs more than most messages.
  */
-public final class RaftThread implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(RaftThread.class);
+public final class RaftLoop implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(RaftLoop.class);
     private static final long CLOSE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final NodeRuntime runtime;
@@ -36,7 +36,7 @@ public final class RaftThread implements AutoCloseable {
      *
      * @param loop has one thread, and must outlive {@link #close}
      */
-    public RaftThread(NodeRuntime runtime, RaftNode node, ScheduledExecutorService loop) {
+    public RaftLoop(NodeRuntime runtime, RaftNode node, ScheduledExecutorService loop) {
         this.runtime = runtime;
         this.node = node;
         this.loop = loop;
@@ -79,8 +79,12 @@ public final class RaftThread implements AutoCloseable {
     /** A timer also suits work that is due now: unlike a task, it lets the loop look at its sockets first. */
     private void stepAt(long atNs) {
         if (timersNs.isEmpty() || atNs - timersNs.element() < 0) {
-            loop.schedule(this::timerEnded, atNs - runtime.nanoTime(), TimeUnit.NANOSECONDS);
-            timersNs.addFirst(atNs);
+            try {
+                loop.schedule(this::timerEnded, atNs - runtime.nanoTime(), TimeUnit.NANOSECONDS);
+                timersNs.addFirst(atNs);
+            } catch (OutOfMemoryError e) { // without a timer, the node would neither tick nor campaign
+                wake();
+            }
         }
     }
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Three nodes with real threads in one process. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class RaftThreadTest {
+class RaftLoopTest {
     private static final int GROUPS = 4;
     private static final int CLIENTS = 4;
     private static final int BATCHES = 100;
@@ -102,15 +102,15 @@ class RaftThreadTest {
         final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
         final Numbers[] groups = new Numbers[GROUPS];
         final RaftNode raft;
-        final RaftThread thread;
+        final RaftLoop thread;
         volatile @Nullable Throwable failure;
 
         Node(MemberId id) {
             Arrays.setAll(groups, any -> new Numbers());
-            Network network = RaftThreadTest.this::deliver;
+            Network network = RaftLoopTest.this::deliver;
             Environment outside = new Environment(store, writer, network, System::nanoTime, new Random());
             raft = new RaftNode(group -> id, OPTIONS, outside, this);
-            thread = new RaftThread(NodeRuntime.system(), raft, loop);
+            thread = new RaftLoop(NodeRuntime.system(), raft, loop);
             thread.start();
         }
 

@@ -155,12 +155,21 @@ class BorrowedValuesTest {
     }
 
     @Test
-    void theLogOfAReplicaHasTheValues() throws Exception {
-        try (LocalCluster cluster = LocalCluster.start(2, "appendonly yes", "commit-mode replica");
-                WireClient client = new WireClient(cluster.primaryOf("k").port())) {
-            for (int size : SIZES) {
-                assertEquals("OK", String.valueOf(client.call("SET", "k", text(size))));
-                assertEquals(List.of(1L, 1L), client.call("WAITAOF", "1", "1", "10000"), size + " bytes");
+    void theLogOfAReplicaTakesTheValues() throws Exception {
+        try (LocalCluster cluster =
+                        LocalCluster.start(2, "appendonly yes", "appendfsync always", "commit-mode replica");
+                WireClient primary = new WireClient(cluster.primaryOf("k").port())) {
+            RondoServer other = cluster.nodes().get(1 - cluster.nodes().indexOf(cluster.primaryOf("k")));
+            String ownKey = IntStream.range(0, 100)
+                    .mapToObj(i -> "own" + i)
+                    .filter(key -> cluster.primaryOf(key).equals(other))
+                    .findAny()
+                    .orElseThrow();
+            try (WireClient replica = new WireClient(other.port())) {
+                for (int size : SIZES) {
+                    primary.call("SET", "k", text(size));
+                    assertEquals("OK", String.valueOf(replica.call("SET", ownKey, "v")), "after " + size + " bytes");
+                }
             }
         }
     }

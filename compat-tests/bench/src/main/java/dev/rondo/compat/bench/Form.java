@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 
 /** A form of Rondo in one commit mode. Each {@link Product} starts what comes closest to it. */
 enum Form {
-    SINGLE(Layout.SINGLE, Mode.ASYNC, "set sessions queue large cache"),
+    SINGLE(Layout.SINGLE, Mode.ASYNC, "set sessions queue large cache eviction"),
     SHARDED(Layout.SHARDED, Mode.ASYNC, "set:library set get set:pipelined set:gateway"),
     SHARDED_REPLICA(Layout.SHARDED, Mode.REPLICA, "set:library set"),
     SHARDED_RAFT(Layout.SHARDED, Mode.RAFT, "set:library set get"),

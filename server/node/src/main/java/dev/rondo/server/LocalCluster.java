@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.replicated.Group;
@@ -13,7 +15,9 @@ import dev.rondo.server.replicated.GroupMember;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -55,10 +59,12 @@ public final class LocalCluster implements AutoCloseable {
     private final TestHooks hooks;
     private final IntFunction<List<String>> directives; // by port
     private final List<RondoServer> nodes = new CopyOnWriteArrayList<>();
+    private final Set<Integer> claimedPorts = ConcurrentHashMap.newKeySet(); // also those of stopped nodes
+    private final TestClock clock = new TestClock(this::nodes);
     private volatile boolean isClosed;
 
     private LocalCluster(TestHooks hooks, IntFunction<List<String>> directives) {
-        this.hooks = hooks;
+        this.hooks = hooks.withAdvance(clock::advanceMs);
         this.directives = directives;
     }
 
@@ -68,47 +74,79 @@ public final class LocalCluster implements AutoCloseable {
      * @param size the number of nodes
      * @param directives for every node, in the form of redis.conf, for instance {@code "maxmemory 100mb"}
      * @throws StartException with a sentence that says why a node can't start
+     * @throws IllegalArgumentException if the size is not positive, or several nodes would have one {@code port}
      */
     public static LocalCluster start(int size, String... directives) throws StartException {
+        if (size < 1) {
+            throw new IllegalArgumentException("A cluster needs at least one node, not " + size + ".");
+        }
         return start(TestHooks.NONE, size, directives);
     }
 
     static LocalCluster start(TestHooks hooks, int size, String... directives) throws StartException {
-        return start(hooks, size, port -> List.of(directives));
+        OptionalInt port = portIn(List.of(directives));
+        if (port.isEmpty()) {
+            return start(hooks, size, any -> List.of(directives));
+        }
+        if (size > 1) {
+            throw new IllegalArgumentException("Several nodes can't have one port. Leave out the directive port.");
+        }
+        return new LocalCluster(hooks, any -> List.of(directives)).open(Set.of(port.getAsInt()));
+    }
+
+    private static OptionalInt portIn(List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.matches("(?i)\\s*port\\W+[1-9]\\d{0,4}\\W*"))
+                .mapToInt(line -> Integer.parseInt(line.replaceAll("\\D", "")))
+                .findFirst();
     }
 
     static LocalCluster start(TestHooks hooks, int size, IntFunction<List<String>> directives) throws StartException {
         for (int attempt = 1; ; attempt++) {
-            LocalCluster cluster = new LocalCluster(hooks, directives);
             try {
-                cluster.add(FreePorts.take(size));
-                return cluster;
+                return new LocalCluster(hooks, directives).open(FreePorts.take(size));
             } catch (StartException e) {
-                cluster.close();
                 if (attempt == ATTEMPTS || !FreePorts.wereTaken(e)) {
                     throw e;
                 }
-            } catch (RuntimeException | Error e) {
-                cluster.close();
-                throw e;
             }
         }
     }
 
-    /** Starts one more node. Returns when the node has its share of the slots. */
+    private LocalCluster open(Set<Integer> ports) throws StartException {
+        try {
+            add(ports);
+            return this;
+        } catch (StartException | RuntimeException | Error e) {
+            close();
+            throw e;
+        }
+    }
+
+    /**
+     * Starts one more node. Returns when the node has its share of the slots.
+     *
+     * @throws IllegalStateException for a single server, or if no node runs that the new one could join
+     */
     public RondoServer add() throws StartException {
+        if (running().get(0).table() == null) {
+            throw new IllegalStateException("A single server can't get further nodes.");
+        }
         return add(FreePorts.take(1)).get(0);
     }
 
     /** Starts nodes side by side, because each of them waits until the others look for it. */
     private List<RondoServer> add(Set<Integer> ports) throws StartException {
+        claimedPorts.addAll(ports);
         String seeds = Stream.concat(nodes().stream().map(RondoServer::port), ports.stream())
                 .map(port -> "127.0.0.1:" + (port + FreePorts.BUS_OFFSET))
                 .collect(Collectors.joining(" "));
         List<FutureTask<RondoServer>> starts = ports.stream()
                 .map(port -> new FutureTask<>(() -> start(port, seeds)))
                 .toList();
-        starts.forEach(start -> new Thread(start, "rondo-start").start());
+        List<Thread> threads =
+                starts.stream().map(start -> new Thread(start, "rondo-start")).toList();
+        threads.forEach(Thread::start);
         List<RondoServer> started = new ArrayList<>();
         try {
             for (FutureTask<RondoServer> start : starts) {
@@ -123,9 +161,20 @@ public final class LocalCluster implements AutoCloseable {
             throw new StartException("interrupted while the cluster started", e);
         } finally {
             starts.forEach(start -> start.cancel(true)); // if one has failed, the others would wait for it
+            threads.forEach(LocalCluster::awaitEnd);
         }
         awaitWhole();
         return started;
+    }
+
+    private static void awaitEnd(Thread thread) {
+        NodeRuntime.system()
+                .awaitUninterruptibly(
+                        (timeout, unit) -> {
+                            unit.timedJoin(thread, timeout);
+                            return !thread.isAlive();
+                        },
+                        TIMEOUT_NS);
     }
 
     private RondoServer start(int port, String seeds) throws StartException {
@@ -156,11 +205,42 @@ public final class LocalCluster implements AutoCloseable {
         return nodes.stream().filter(RondoServer::isRunning).toList();
     }
 
-    /**
-     * The address of the first running node, in the form {@code 127.0.0.1:7001}. Clients find the others through it.
-     */
+    private List<RondoServer> running() {
+        List<RondoServer> running = nodes();
+        if (running.isEmpty()) {
+            throw new IllegalStateException("No node of the cluster is running.");
+        }
+        return running;
+    }
+
+    /** The address of {@link #port}, in the form {@code 127.0.0.1:7001}. */
     public String address() {
-        return "127.0.0.1:" + nodes().get(0).port();
+        return "127.0.0.1:" + port();
+    }
+
+    /**
+     * The port of a running node, on 127.0.0.1. Cluster clients find the other nodes through it. In a replicated server
+     * it is that of a replica if there is one, so it outlives the primary.
+     */
+    public int port() {
+        List<RondoServer> running = running();
+        return running.stream()
+                .filter(node ->
+                        node.group() == null || !requireNonNull(node.group()).isPrimary())
+                .findFirst()
+                .orElse(running.get(0))
+                .port();
+    }
+
+    /** The password of the directive {@code requirepass}; null if there is none. */
+    public @Nullable String password() {
+        String password = nodes.get(0).config().get(Config.REQUIRE_PASS);
+        return password.isEmpty() ? null : password;
+    }
+
+    /** The time of all nodes, which a test can put ahead. */
+    public TestClock clock() {
+        return clock;
     }
 
     /** The node that serves a key. If that node has just died, waits until another one has taken over. */
@@ -184,7 +264,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     private @Nullable RondoServer findPrimary(int slot) {
-        List<RondoServer> running = nodes();
+        List<RondoServer> running = running();
         if (running.get(0).group() != null) {
             return running.stream()
                     .filter(node -> requireNonNull(node.group()).isPrimary())
@@ -268,10 +348,12 @@ public final class LocalCluster implements AutoCloseable {
         return found;
     }
 
-    /** Stops all nodes at once, without a handover. */
+    /** Stops all nodes at once, without a handover. Deletes their temporary folders. */
     @Override
     public void close() {
         isClosed = true;
         nodes.forEach(node -> node.crash(0));
+        claimedPorts.forEach(FreePorts::giveBack);
+        claimedPorts.clear();
     }
 }

@@ -73,6 +73,14 @@ public final class RondoServer implements AutoCloseable {
         return node.group();
     }
 
+    Config config() {
+        return node.config();
+    }
+
+    void catchUpWithClock() {
+        node.catchUpWithClock();
+    }
+
     /** Lets RONDO RESTART stop the node. The caller starts a new one. */
     void allowRestart() {
         node.allowRestart(() -> null);

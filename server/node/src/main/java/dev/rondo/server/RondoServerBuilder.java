@@ -70,11 +70,12 @@ public final class RondoServerBuilder {
         for (int attempt = 1; ; attempt++) {
             Config config = configure();
             boolean choosesPort = !config.isGiven(Config.PORT);
+            int port = choosesPort ? FreePorts.takeOne() : 0;
             if (choosesPort) {
-                config.correct(Config.PORT, FreePorts.takeOne());
+                config.correct(Config.PORT, port);
             }
             try {
-                return config.isGiven(Config.DIR) ? RondoServer.start(config, hooks) : startInNewFolder(config);
+                return start(config, () -> FreePorts.giveBack(port));
             } catch (StartException e) {
                 if (!choosesPort || attempt == ATTEMPTS || !FreePorts.wereTaken(e)) {
                     throw e;
@@ -93,21 +94,33 @@ public final class RondoServerBuilder {
         }
     }
 
-    private RondoServer startInNewFolder(Config config) throws StartException {
+    private RondoServer start(Config config, Runnable giveBackPort) throws StartException {
+        Runnable cleanUp = giveBackPort;
+        try {
+            if (!config.isGiven(Config.DIR)) {
+                Path folder = useNewFolder(config);
+                cleanUp = () -> {
+                    giveBackPort.run();
+                    delete(folder);
+                };
+            }
+            NodeLifecycle node = NodeLifecycle.prepare(Platform.system(), config, hooks, System.nanoTime());
+            node.whenStopped(cleanUp);
+            node.open();
+            return new RondoServer(node);
+        } catch (StartException | RuntimeException | Error e) {
+            cleanUp.run();
+            throw e;
+        }
+    }
+
+    private static Path useNewFolder(Config config) throws StartException {
         Path folder = newFolder();
         config.correct(Config.DIR, folder.toString());
         if (!config.isGiven(Config.SAVE)) {
             config.correct(Config.SAVE, SavePoints.NONE); // nobody could read the snapshot
         }
-        try {
-            NodeLifecycle node = NodeLifecycle.prepare(Platform.system(), config, hooks, System.nanoTime());
-            node.whenStopped(() -> delete(folder));
-            node.open();
-            return new RondoServer(node);
-        } catch (StartException | RuntimeException | Error e) {
-            delete(folder);
-            throw e;
-        }
+        return folder;
     }
 
     private static Path newFolder() throws StartException {

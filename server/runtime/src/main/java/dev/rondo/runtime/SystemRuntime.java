@@ -27,13 +27,16 @@ final class SystemRuntime implements NodeRuntime {
     /** A thread of a pool ends after this time without work. */
     private static final long IDLE_S = 60;
 
+    /** No node owns the thread of the timers. It must end by itself soon after the last node. */
+    private static final long IDLE_TIMERS_S = 1;
+
     static final SystemRuntime INSTANCE = new SystemRuntime();
 
     private final SecureRandom secureRandom = new SecureRandom();
     private final int processors = Runtime.getRuntime().availableProcessors();
     private final Heap heap = new JvmHeap();
     private final ProcessFacts process = new JvmProcess();
-    private final ScheduledExecutorService timers = newScheduler("timers");
+    private final ScheduledExecutorService timers = newScheduler("timers", IDLE_TIMERS_S);
 
     private SystemRuntime() {}
 
@@ -104,9 +107,12 @@ final class SystemRuntime implements NodeRuntime {
 
     @Override
     public ScheduledExecutorService newScheduler(String name) {
+        return newScheduler(name, IDLE_S);
+    }
 
+    private static ScheduledExecutorService newScheduler(String name, long idleSeconds) {
         ScheduledThreadPoolExecutor scheduler = new ScheduledThreadPoolExecutor(1, daemons(name));
-        scheduler.setKeepAliveTime(IDLE_S, TimeUnit.SECONDS);
+        scheduler.setKeepAliveTime(idleSeconds, TimeUnit.SECONDS);
         scheduler.allowCoreThreadTimeOut(true);
         scheduler.setRemoveOnCancelPolicy(true);
         scheduler.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);

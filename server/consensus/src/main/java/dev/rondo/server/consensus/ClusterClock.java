@@ -47,6 +47,7 @@ public final class ClusterClock implements Clock {
 
     private final Clock machine;
     private final LongSupplier nanoTime;
+    private final LongSupplier advanceMs;
     private volatile long offsetMs; // changed under the monitor of this, which also guards the next fields
     private final Map<NodeId, Reading> readings = new HashMap<>();
     private volatile long agreedSinceMs = NEVER; // Unix time
@@ -60,6 +61,16 @@ public final class ClusterClock implements Clock {
 
     /** Begins with the time of this machine. */
     public ClusterClock(Clock machine, LongSupplier nanoTime) {
+        this(machine, nanoTime, () -> 0);
+    }
+
+    /**
+     * A clock that a test can put ahead. The nodes agree on the time without that advance.
+     *
+     * @param advanceMs the same on all nodes; it only grows
+     */
+    public ClusterClock(Clock machine, LongSupplier nanoTime, LongSupplier advanceMs) {
+        this.advanceMs = advanceMs;
         this.machine = machine;
         this.nanoTime = nanoTime;
         this.offsetMs = machine.nowMs() - monotonicMs();
@@ -67,13 +78,13 @@ public final class ClusterClock implements Clock {
 
     @Override
     public long nowMs() {
-        return corrected(machine.nowMs());
+        return corrected(machine.nowMs()) + advanceMs.getAsLong();
     }
 
     @Override
     public long nowMicros() {
         long micros = machine.nowMicros();
-        return corrected(micros / 1000) * 1000 + micros % 1000;
+        return (corrected(micros / 1000) + advanceMs.getAsLong()) * 1000 + micros % 1000;
     }
 
     /**
@@ -114,7 +125,7 @@ public final class ClusterClock implements Clock {
     /** The message for the other nodes. */
     synchronized ClockReading reading() {
         ClockReading.Builder reading = ClockReading.newBuilder().setMachineMs(machine.nowMs());
-        return (isConfirmed ? reading.setConfirmedMs(nowMs()) : reading).build();
+        return (isConfirmed ? reading.setConfirmedMs(corrected(machine.nowMs())) : reading).build();
     }
 
     /** Takes the {@link #reading} of another node. */

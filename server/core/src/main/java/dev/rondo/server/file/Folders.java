@@ -1,14 +1,13 @@
 package dev.rondo.server.file;
 
+import dev.rondo.runtime.FolderSync;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -51,9 +50,7 @@ public final class Folders {
 
     /** Waits until the names of the files in a folder are on disk, so that they survive a power failure. */
     public static void force(Path folder) throws IOException {
-        try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        FolderSync.force(folder);
     }
 
     /** Like {@link #force}, for the folder that holds a file or another folder. */

@@ -63,6 +63,20 @@ public final class Expirer {
         return removed;
     }
 
+    /** Removes all that has expired by now, however long that takes. Unlike {@link #run}, it waits for locks. */
+    public void runToEnd() {
+        long untilMs = nowMs.getAsLong();
+        for (Keyspace keyspace : databases.existing()) {
+            Slot slot = keyspace.nextWithExpired(0, untilMs);
+            while (slot != null) {
+                slot.lock();
+                boolean isDone =
+                        visitAndUnlock(keyspace, slot) < 0 || !slot.expiry().mayHoldExpired(untilMs);
+                slot = isDone ? keyspace.nextWithExpired(slot.index() + 1, untilMs) : slot;
+            }
+        }
+    }
+
     private int sweep(long startNs, long budgetNs) {
         List<Keyspace> keyspaces = databases.existing();
         long sweepMs = nowMs.getAsLong();
@@ -81,7 +95,7 @@ public final class Expirer {
                     if (runtime.nanoTime() - startNs >= budgetNs) {
                         return removed;
                     }
-                    found = visit(keyspace, slot);
+                    found = slot.tryLock() ? visitAndUnlock(keyspace, slot) : -1;
                     removed += Math.max(found, 0);
                 }
                 isBehind |= found > 0 && search.mayHoldExpired(sweepMs);
@@ -106,10 +120,7 @@ public final class Expirer {
     }
 
     /** Returns the number of keys that had expired, or -1 if there is nothing to do in the slot now. */
-    private int visit(Keyspace keyspace, Slot slot) {
-        if (!slot.tryLock()) {
-            return -1;
-        }
+    private int visitAndUnlock(Keyspace keyspace, Slot slot) {
         try {
             long now = nowMs.getAsLong();
             ExpirySearch search = slot.expiry();

@@ -107,6 +107,12 @@ final class BlockedClient implements KeyWaiter, Blocked {
         }
     }
 
+    void remindNow() {
+        if (wait.taker().dependsOnTime()) {
+            home.schedule(client, this::remind);
+        }
+    }
+
     private void remind() {
         reminderAtMs.set(KeyWait.NEVER);
         forEachQueue((slot, key) -> slot.listeners().touchQueue(key));

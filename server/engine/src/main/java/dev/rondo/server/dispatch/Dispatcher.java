@@ -142,6 +142,15 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         }
     }
 
+    /** Lets the clients that wait for a point in time look again, because the clock has jumped. Thread-safe. */
+    public static void remindBlockedClients(Node node) {
+        for (Client client : node.clients().all()) {
+            if (client.blocking().current() instanceof BlockedClient blocked) {
+                blocked.remindNow();
+            }
+        }
+    }
+
     private void countError(String error) {
         execution.countError(error);
     }

@@ -1,6 +1,7 @@
 package dev.rondo.server.dispatch;
 
 import dev.rondo.server.keyspace.Waitlist;
+import java.util.function.LongSupplier;
 
 /**
  * The lease within which this node may serve its slots. It is renewed while the process runs. If the process stood
@@ -13,12 +14,23 @@ public final class ServingLease {
     /** The value of {@link #overAtMs} until the first renewal. */
     private static final long ENDLESS = Long.MAX_VALUE;
 
+    private final LongSupplier wallMs;
     private volatile long overAtNs;
     private volatile long overAtMs = ENDLESS;
     private final Waitlist waiting = new Waitlist();
 
-    /** Creates a lease that is endless until its first renewal. */
-    public ServingLease() {}
+    /** Creates a lease that trusts the times of its callers. It is endless until its first renewal. */
+    public ServingLease() {
+        this(() -> Long.MAX_VALUE);
+    }
+
+    /**
+     * Creates a lease that asks the machine's clock before it is over by the time of day. Most callers have the time of
+     * their command at hand, and a test can put that ahead.
+     */
+    public ServingLease(LongSupplier wallMs) {
+        this.wallMs = wallMs;
+    }
 
     /**
      * Whether the lease has expired, so that this node must not serve slots.
@@ -28,7 +40,7 @@ public final class ServingLease {
      */
     public boolean isOver(long nowNs, long nowMs) {
         long endMs = overAtMs;
-        return endMs != ENDLESS && (nowNs - overAtNs > 0 || nowMs > endMs);
+        return endMs != ENDLESS && (nowNs - overAtNs > 0 || nowMs > endMs && wallMs.getAsLong() > endMs);
     }
 
     /** Calls {@code retry} as soon as this node may serve, perhaps at once. {@code retry} must only schedule work. */

@@ -15,10 +15,11 @@ import dev.rondo.server.resp.ReplyWriter;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** The module redis, with which scripts use the server. Each interpreter has its own instance. */
 final class RedisLibrary {
@@ -28,7 +29,15 @@ final class RedisLibrary {
     private static final int REPL_REPLICA = 2;
     private static final int REPL_ALL = REPL_AOF | REPL_REPLICA;
     private static final String[] LEVELS = {"LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING"};
-    private static final Level[] LOG_LEVELS = {Level.TRACE, Level.DEBUG, Level.INFO, Level.WARN};
+    /** A level of {@code redis.log}. SLF4J's own type for that is missing in version 1.7, which tests may have. */
+    private record LogLevel(Predicate<Logger> isEnabled, BiConsumer<Logger, String> write) {}
+
+    private static final LogLevel[] LOG_LEVELS = {
+        new LogLevel(Logger::isTraceEnabled, Logger::trace),
+        new LogLevel(Logger::isDebugEnabled, Logger::debug),
+        new LogLevel(Logger::isInfoEnabled, Logger::info),
+        new LogLevel(Logger::isWarnEnabled, Logger::warn)
+    };
 
     private final ScriptLog scriptLog;
     private final ReplyWriter reply = new ReplyWriter(1024);
@@ -270,9 +279,9 @@ final class RedisLibrary {
                 text.append(i == 2 ? "" : " ").append(piece);
             }
         }
-        String line = log.isEnabledForLevel(LOG_LEVELS[level]) ? scriptLog.line(text) : null;
+        String line = LOG_LEVELS[level].isEnabled().test(log) ? scriptLog.line(text) : null;
         if (line != null) {
-            log.atLevel(LOG_LEVELS[level]).log("{}", line);
+            LOG_LEVELS[level].write().accept(log, line);
         }
         return Arguments.nothing();
     }

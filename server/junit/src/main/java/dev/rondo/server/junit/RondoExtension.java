@@ -1,72 +1,43 @@
 package dev.rondo.server.junit;
 
 import dev.rondo.server.LocalCluster;
-import dev.rondo.server.config.StartException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
-import org.junit.jupiter.api.extension.ExtensionContext.Store;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Keeps one cluster for each class with {@link RondoTest}, in JUnit's store of that class. Nested classes share it.
+ * Keeps one cluster for each class with {@link RondoTest}, in JUnit's store of that class. Nested classes share it. For
+ * tests of Spring, it asks {@link SpringTests}. Other tests never load that class, so they need no Spring.
  */
 final class RondoExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(RondoExtension.class);
+    private static final String SPRING_EXTENSION = "org.springframework.test.context.junit.jupiter.SpringExtension";
 
     /** Called by JUnit. */
     RondoExtension() {}
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        clusterOf(context);
+        if (!usesSpring(context)) {
+            ownCluster(context);
+        }
     }
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == LocalCluster.class;
+        return parameter.getParameter().getType() == LocalCluster.class
+                && !(usesSpring(context) && SpringTests.resolves(parameter, context));
     }
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return clusterOf(context);
-    }
-
-    /**
-     * The cluster of the innermost class with the annotation. Starts it if necessary: JUnit may create the instance of
-     * a test class before it calls {@link #beforeAll}.
-     */
-    private static LocalCluster clusterOf(ExtensionContext context) {
-        ExtensionContext owner = context;
-        while (!isOfAnnotatedClass(owner)) { // not getEnclosingClass: a nested class can come from a superclass
-            owner = owner.getParent().orElseThrow();
-        }
-        Store store = owner.getStore(NAMESPACE);
-        return store.getOrComputeIfAbsent(owner.getRequiredTestClass(), RondoExtension::start, LocalCluster.class);
-    }
-
-    private static boolean isOfAnnotatedClass(ExtensionContext context) {
-        return context.getTestMethod().isEmpty()
-                && AnnotationSupport.isAnnotated(context.getTestClass(), RondoTest.class);
-    }
-
-    private static LocalCluster start(Class<?> owner) {
-        RondoTest wanted =
-                AnnotationSupport.findAnnotation(owner, RondoTest.class).orElseThrow();
-        List<String> directives = new ArrayList<>(List.of(wanted.directives()));
-        if (!wanted.sharded()) {
-            directives.add("cluster-enabled no");
-        }
-        try {
-            return LocalCluster.start(wanted.nodes(), directives.toArray(String[]::new));
-        } catch (StartException e) {
-            throw new IllegalStateException("The cluster of " + owner.getName() + " can't start: " + e.getMessage(), e);
-        }
+        return usesSpring(context) ? SpringTests.cluster(context) : ownCluster(context);
     }
 
     /** Stops the cluster of this class, if it has one of its own. */
@@ -75,6 +46,39 @@ final class RondoExtension implements BeforeAllCallback, AfterAllCallback, Param
         LocalCluster own = context.getStore(NAMESPACE).remove(context.getRequiredTestClass(), LocalCluster.class);
         if (own != null) {
             own.close();
+        } else if (isOfAnnotatedClass(context) && usesSpring(context)) {
+            SpringTests.discardIfChanged(context.getRequiredTestClass());
         }
+    }
+
+    private static boolean usesSpring(ExtensionContext context) {
+        return AnnotationSupport.findRepeatableAnnotations(context.getTestClass(), ExtendWith.class).stream()
+                        .flatMap(annotation -> Arrays.stream(annotation.value()))
+                        .anyMatch(extension -> extension.getName().equals(SPRING_EXTENSION))
+                || context.getParent().filter(RondoExtension::usesSpring).isPresent();
+    }
+
+    /**
+     * The cluster of the innermost class with the annotation. Starts it if necessary: JUnit may create the instance of
+     * a test class before it calls {@link #beforeAll}.
+     */
+    private static LocalCluster ownCluster(ExtensionContext context) {
+        ExtensionContext owner = context;
+        while (!isOfAnnotatedClass(owner)) { // not getEnclosingClass: a nested class can come from a superclass
+            owner = owner.getParent().orElseThrow();
+        }
+        return owner.getStore(NAMESPACE)
+                .getOrComputeIfAbsent(owner.getRequiredTestClass(), RondoExtension::start, LocalCluster.class);
+    }
+
+    private static boolean isOfAnnotatedClass(ExtensionContext context) {
+        return context.getTestMethod().isEmpty()
+                && AnnotationSupport.isAnnotated(context.getTestClass(), RondoTest.class);
+    }
+
+    private static LocalCluster start(Class<?> owner) {
+        return ClusterSpec.of(
+                        AnnotationSupport.findAnnotation(owner, RondoTest.class).orElseThrow())
+                .start();
     }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.junit;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -18,7 +19,7 @@ import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClusterClient;
 
 /** A test class as users write it. */
-@RondoTest(nodes = 2, directives = "maxmemory 100mb")
+@RondoTest(form = Form.SHARDED, nodes = 2, directives = "maxmemory 100mb")
 class RondoTestTest {
     private final LocalCluster cluster;
 
@@ -26,7 +27,6 @@ class RondoTestTest {
         this.cluster = cluster;
     }
 
-    /** The example in docs/start/testing.md. */
     @Test
     void visitsSurviveTheirNode() throws StartException {
         try (RedisClusterClient redis = RedisClusterClient.create(HostAndPort.from(cluster.address()))) {
@@ -74,7 +74,7 @@ class RondoTestTest {
     }
 
     @Nested
-    @RondoTest(nodes = 1, directives = "cluster-enabled no")
+    @RondoTest
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     class Plain extends WithNestedTests {
         private final LocalCluster own;
@@ -99,12 +99,13 @@ class RondoTestTest {
     }
 
     @Nested
-    @RondoTest(sharded = false, directives = "commit-mode raft")
+    @RondoTest(form = Form.REPLICATED, directives = "commit-mode raft")
     class Replicated {
         @Test
         void keepsItsKeysWhenThePrimaryIsKilled(LocalCluster group) {
-            try (WireClient client = WireClient.to(group.replicas().get(0).port())) {
+            try (WireClient client = WireClient.to(group.port())) {
                 assertEquals("OK", client.call("MSET", "a", "1", "b", "2"));
+                assertNotEquals(group.primary().port(), group.port());
             }
             group.kill(group.primary());
             try (WireClient client = WireClient.to(group.primary().port())) {

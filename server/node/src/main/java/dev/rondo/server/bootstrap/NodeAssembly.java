@@ -64,6 +64,7 @@ final class NodeAssembly {
     private final Sockets sockets;
     private final Listener listener;
     private final Health health;
+    private final PeriodicTasks tasks;
     private final StartSequence startSequence;
     private final StopSequence stopSequence;
 
@@ -120,7 +121,7 @@ final class NodeAssembly {
                 core.databases,
                 node.events(),
                 node.observers());
-        PeriodicTasks tasks = new PeriodicTasks(
+        this.tasks = new PeriodicTasks(
                 node, core.storage, config, core.housekeeping, core.heap, nodeInfo, liveConfig, parts.activeExpiry());
         this.startSequence = new StartSequence(form, liveConfig, ports, tasks, backups, health);
         this.stopSequence = new StopSequence(form, ports, parts.slowReplies(), backups, replicaOf);
@@ -252,6 +253,10 @@ final class NodeAssembly {
 
     StopSequence stopSequence() {
         return stopSequence;
+    }
+
+    PeriodicTasks tasks() {
+        return tasks;
     }
 
     Health health() {

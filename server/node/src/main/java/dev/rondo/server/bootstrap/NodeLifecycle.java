@@ -147,6 +147,16 @@ public final class NodeLifecycle implements AutoCloseable {
         return parts.form().group();
     }
 
+    /** The directives in effect. */
+    public Config config() {
+        return parts.form().core().config;
+    }
+
+    /** Does at once what has become due by a jump of the clock. Returns when expired keys and fields are removed. */
+    public void catchUpWithClock() {
+        parts.tasks().catchUpWithClock();
+    }
+
     /** Sets an action that runs when the node has stopped and released its data folder. */
     public void whenStopped(Runnable action) {
         stopSequence.whenStopped(action);

@@ -29,14 +29,18 @@ record NodeSetup(
         return platform.runtime();
     }
 
-    /** The clock of this machine. */
+    /** The clock of commands and expiry on a node without Raft. */
     Clock wallClock() {
+        return machineClock().plus(hooks.advanceMs());
+    }
+
+    private Clock machineClock() {
         return hooks.clock().apply(Clock.of(runtime()));
     }
 
     /** The clock that most nodes of a Raft cluster agree on. */
     ClusterClock newClusterClock() {
-        return new ClusterClock(wallClock(), runtime()::nanoTime);
+        return new ClusterClock(machineClock(), runtime()::nanoTime, hooks.advanceMs());
     }
 
     /** Databases of which this node has all slots. */

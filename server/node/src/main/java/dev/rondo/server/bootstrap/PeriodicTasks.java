@@ -7,6 +7,7 @@ import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.ClientEvictor;
+import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.ExpiredKeys;
 import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
@@ -86,10 +87,26 @@ final class PeriodicTasks {
         });
         Reclaimer reclaimer = new Reclaimer(node.databases().memory(), runtime::nanoTime);
         housekeeping.every(TICK_MS, () -> reclaimer.run(RECLAIM_NS));
-        Expirer expirer = new Expirer(
-                node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
+        Expirer expirer = newExpirer();
         housekeeping.every(this::expiryPeriodMs, () -> expire(expirer));
         housekeeping.every(IDLE_CHECK_MS, () -> liveConfig.checkClients(clock.nowMs()));
+    }
+
+    /** See {@link NodeLifecycle#catchUpWithClock}. */
+    void catchUpWithClock() {
+        pauseGate.tick(clock.nowMs());
+        if (expiresActively()) {
+            newExpirer().runToEnd();
+        }
+        Dispatcher.remindBlockedClients(node);
+    }
+
+    private Expirer newExpirer() {
+        return new Expirer(node.databases(), () -> node.databases().expiryTimeMs(clock.nowMs()), new ExpiredKeys(node));
+    }
+
+    private boolean expiresActively() {
+        return activeExpiry.get() && !config.get(Config.IMPORT_MODE);
     }
 
     private long expiryPeriodMs() {
@@ -98,7 +115,7 @@ final class PeriodicTasks {
 
     /** Active expiry runs hz times a second, and takes at most a quarter of the time. */
     private void expire(Expirer expirer) {
-        if (activeExpiry.get() && !config.get(Config.IMPORT_MODE)) {
+        if (expiresActively()) {
             long budgetNs = TimeUnit.MILLISECONDS.toNanos(expiryPeriodMs()) / 4;
             long beganNs = runtime.nanoTime();
             expirer.run(budgetNs);

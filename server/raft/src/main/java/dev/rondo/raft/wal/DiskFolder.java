@@ -1,5 +1,6 @@
 package dev.rondo.raft.wal;
 
+import dev.rondo.runtime.FolderSync;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -64,9 +65,7 @@ final class DiskFolder implements WalFolder {
 
     @Override
     public void force() throws IOException {
-        try (FileChannel folder = FileChannel.open(path, StandardOpenOption.READ)) {
-            folder.force(true);
-        }
+        FolderSync.force(path);
     }
 
     @Override

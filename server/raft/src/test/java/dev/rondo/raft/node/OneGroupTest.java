@@ -264,6 +264,6 @@ class OneGroupTest {
             cluster.runFor(500);
         }
         // The smaller of two timeouts between 1 and 2 s is 1.33 s on average.
-        assertEquals(1330, totalMs / rounds, 100);
+        assertEquals(1330, totalMs / (double) rounds, 100);
     }
 }

@@ -7,10 +7,10 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Queue;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -46,7 +46,7 @@ public final class FreePorts {
     private static final int ATTEMPTS = 1000;
 
     /** Static, since the ports belong to the whole process. The oldest is first. */
-    private static final Queue<Socket> CLAIMS = new ArrayDeque<>();
+    private static final Map<Integer, Socket> CLAIMS = new LinkedHashMap<>();
 
     private FreePorts() {}
 
@@ -61,8 +61,13 @@ public final class FreePorts {
         for (int attempt = 0; attempt < ATTEMPTS && ports.size() < count; attempt++) {
             int port = LOWEST + random.nextInt(BLOCKS) * BLOCK_SIZE + random.nextInt(USED_OF_BLOCK);
             // The claim comes first, since the probes would disturb a node that is about to bind its ports.
-            if (claim(port) && OFFSETS.stream().allMatch(offset -> PortProbe.isFree(port + offset))) {
+            if (!claim(port)) {
+                continue;
+            }
+            if (OFFSETS.stream().allMatch(offset -> PortProbe.isFree(port + offset))) {
                 ports.add(port);
+            } else {
+                giveBack(port);
             }
         }
         if (ports.size() < count) {
@@ -94,11 +99,19 @@ public final class FreePorts {
             release(claim);
             return false;
         }
-        CLAIMS.add(claim);
+        CLAIMS.put(port, claim);
         if (CLAIMS.size() > MAX_CLAIMS) {
-            release(CLAIMS.remove());
+            giveBack(CLAIMS.keySet().iterator().next());
         }
         return true;
+    }
+
+    /** Ends the claim of a client port, if this JVM has one. Nobody may look for a node at that port any more. */
+    public static synchronized void giveBack(int port) {
+        Socket claim = CLAIMS.remove(port);
+        if (claim != null) {
+            release(claim);
+        }
     }
 
     private static void release(Socket claim) {

@@ -152,7 +152,7 @@ public final class ShardService implements Relay {
                 broker::hasShardSubscribers,
                 this::isLeaving,
                 () -> requireNonNull(due),
-                new ServingLease());
+                new ServingLease(runtime::wallMs));
         DirectMessages messages = cluster.directMessages();
         this.claims = new SlotClaims(
                 self,

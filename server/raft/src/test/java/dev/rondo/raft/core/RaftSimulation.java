@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RaftSimulation {
     private static final int TICK = 10;
+    private static final int SLOWEST_TICK = 4 * TICK;
     private static final int ELECTION_TICKS = 10;
     private static final int MTU_BYTES = 1400;
     private static final int DURATION = 3000;
@@ -82,8 +84,12 @@ final class RaftSimulation {
         recover();
     }
 
-    /** After {@link #run}, the leader's large messages are lost for good. Another member must take over. */
+    /**
+     * After {@link #run}, the leader's large messages are lost for good. Another member must take over. This is the only
+     * fault: a voter that still recovers from its restart would need the vote of that leader.
+     */
     void narrowTheLeadersLinks() {
+        await(MAX_RECOVERY, () -> leader() != null && !isAnyVoterRecovering(Objects.requireNonNull(leader())));
         SimulatedMember old = Objects.requireNonNull(leader());
         List<MemberId> voters = old.group().members().voters();
         if (voters.size() < 3 || !nodes.keySet().containsAll(voters)) {
@@ -91,7 +97,15 @@ final class RaftSimulation {
         }
         narrow = old.id;
         act(old, "propose a large entry", node -> node.propose(new byte[MTU_BYTES]));
-        awaitProgress(old.group().lastIndex());
+        long committed = old.group().lastIndex();
+        long noticing = (long) setting.options().blockedTicks() * SLOWEST_TICK; // the leader counts its own ticks
+        await(noticing + MAX_RECOVERY, () -> hasRecovered(committed));
+    }
+
+    private boolean isAnyVoterRecovering(SimulatedMember leader) {
+        return leader.group().members().voters().stream()
+                .map(nodes::get)
+                .anyMatch(voter -> voter != null && voter.group().isRecovering());
     }
 
     /** Repeats an action in random intervals. */
@@ -331,12 +345,13 @@ final class RaftSimulation {
         network.calm();
         pausedUntil.clear();
         nodes.values().forEach(this::restart);
-        awaitProgress(checks.committed());
+        long committed = checks.committed();
+        await(MAX_RECOVERY, () -> hasRecovered(committed));
     }
 
-    private void awaitProgress(long committed) {
-        long end = time.now() + MAX_RECOVERY;
-        while (!hasRecovered(committed)) {
+    private void await(long maxTime, BooleanSupplier condition) {
+        long end = time.now() + maxTime;
+        while (!condition.getAsBoolean()) {
             if (time.now() > end) {
                 throw new AssertionError("no progress after all faults have ended");
             }

@@ -742,7 +742,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- What a Maven repository wants besides the jars: mvn -Prelease -DskipTests deploy -DaltDeploymentRepository=ID::URL -->
+    <!-- ./rondo release: sources and Javadoc, and for each jar the libraries that it needs, with their licences. -->
     <profile>
       <id>release</id>
       <build>
@@ -764,11 +764,29 @@
             <configuration>
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>
+              <notimestamp>true</notimestamp>
             </configuration>
             <executions>
               <execution>
                 <goals>
                   <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <configuration>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+            </configuration>
+            <executions>
+              <execution>
+                <phase>prepare-package</phase> <!-- before rondo-junit hides its libraries -->
+                <goals>
+                  <goal>makeBom</goal>
                 </goals>
               </execution>
             </executions>

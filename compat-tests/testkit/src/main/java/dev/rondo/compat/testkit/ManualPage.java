@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -17,6 +19,24 @@ import java.util.stream.Collectors;
 public final class ManualPage {
     private static final String FENCE = "```";
     private static final int TIMEOUT_S = 300;
+
+    /** redis-cli prints as in a terminal. {@code check COMMAND OUTPUT} runs a step. */
+    private static final String SESSION_FUNCTIONS =
+            """
+            set +e
+            printf '#!/bin/sh\\nexec %s --no-raw "$@"\\n' "$(command -v redis-cli)" > redis-cli
+            chmod +x redis-cli
+            hash -r
+            check() {
+                for attempt in $(seq 60); do
+                    eval "$1" > printed 2>&1
+                    [ "$(cat printed)" != "$2" ] || return 0
+                    case $1 in *" get "*) sleep 1 ;; *) break ;; esac
+                done
+                printf '%s\\nshould print:\\n%s\\nbut prints:\\n%s\\n' "$1" "$2" "$(cat printed)"
+                exit 1
+            }
+            """;
 
     private final List<String> lines;
     private final Path folder;
@@ -63,11 +83,44 @@ public final class ManualPage {
         if (found.isEmpty()) {
             throw new IllegalArgumentException("the page has no commands under \"" + heading + "\"");
         }
-        String script = String.join("\n", found).replace("\\\n", "");
+        return replaced(String.join("\n", found).replace("\\\n", "")).lines().toList();
+    }
+
+    /** The content of all code blocks with a language, in their order, and with the replacements. */
+    public String blocks(String language) {
+        Matcher block = Pattern.compile("(?ms)^" + FENCE + language + "\n(.*?)^" + FENCE)
+                .matcher(String.join("\n", lines));
+        return replaced(block.results().map(each -> each.group(1)).collect(Collectors.joining()));
+    }
+
+    private String replaced(String text) {
+        String result = text;
         for (Map.Entry<String, String> each : replacements.entrySet()) {
-            script = script.replace(each.getKey(), each.getValue());
+            result = result.replace(each.getKey(), each.getValue());
         }
-        return script.lines().toList();
+        return result;
+    }
+
+    /**
+     * Types the commands of all blocks with the language {@code console} into one shell. Each stands after "$ ", and
+     * must print the lines that follow it. A GET may be repeated for a minute, since the pauses of a page suit only an
+     * idle machine.
+     */
+    public void followSession() {
+        StringBuilder script = new StringBuilder(SESSION_FUNCTIONS);
+        String[] steps = ("\n" + blocks("console")).split("\n\\$ ");
+        if (steps.length < 2) {
+            throw new IllegalArgumentException("the page has no session");
+        }
+        for (String step : List.of(steps).subList(1, steps.length)) {
+            String[] commandAndOutput = (step + "\n").split("\n", 2);
+            script.append("check %s %s\n".formatted(quoted(commandAndOutput[0]), quoted(commandAndOutput[1].strip())));
+        }
+        runCommand(script.toString());
+    }
+
+    private static String quoted(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
     }
 
     /** Runs all commands under a heading in one shell, as {@link #runCommand} does. */

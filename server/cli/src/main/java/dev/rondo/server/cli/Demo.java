@@ -42,7 +42,8 @@ public final class Demo {
     private static final int LAST_PORT = 7990;
     private static final int BUS_OFFSET = 10_000;
     private static final int CONSOLE_OFFSET = FreePorts.CONSOLE_OFFSET;
-    private static final int MAX_PORT = 55_435; // its transport port is the highest port there is
+    private static final int GATEWAY_OFFSET = FreePorts.GATEWAY_OFFSET;
+    private static final int MAX_PORT = 55_335; // its gateway port is the highest port there is
     private static final int TRANSPORT_OFFSET = 100;
     private static final int READY_TIMEOUT_S = 60;
     private static final int POLL_MS = 100;
@@ -152,7 +153,12 @@ public final class Demo {
 
     /** All ports of the node with this client port. */
     private static IntStream portsOf(int port) {
-        return IntStream.of(port, port + CONSOLE_OFFSET, port + BUS_OFFSET, port + BUS_OFFSET + TRANSPORT_OFFSET);
+        return IntStream.of(
+                port,
+                port + CONSOLE_OFFSET,
+                port + BUS_OFFSET,
+                port + BUS_OFFSET + TRANSPORT_OFFSET,
+                port + GATEWAY_OFFSET);
     }
 
     /** The configuration file of all nodes. It contains their secret, since everybody can see a process's arguments. */
@@ -193,7 +199,7 @@ public final class Demo {
                 seeds.add(HOST + ":" + (other + BUS_OFFSET));
             }
         }
-        return List.of(
+        List<String> arguments = new ArrayList<>(List.of(
                 configuration().toString(),
                 "--bind",
                 HOST,
@@ -205,10 +211,13 @@ public final class Demo {
                 Integer.toString(port + CONSOLE_OFFSET),
                 "--enable-admin-command",
                 "yes",
-                isReplicated ? "--cluster-enabled" : "--appendonly",
-                isReplicated ? "no" : "yes",
                 "--join",
-                String.join(",", seeds));
+                String.join(",", seeds)));
+        arguments.addAll(
+                isReplicated
+                        ? List.of("--cluster-enabled", "no")
+                        : List.of("--appendonly", "yes", "--gateway-port", Integer.toString(port + GATEWAY_OFFSET)));
+        return arguments;
     }
 
     private boolean awaitReady() throws IOException, InterruptedException {
@@ -277,14 +286,19 @@ public final class Demo {
         }
         out.println();
         out.println("Look at it in a browser: http://" + HOST + ":" + (port + CONSOLE_OFFSET) + "/");
-        out.println("Try it from another shell:");
+        out.println("Clients in cluster mode work at the ports " + ports(0) + ":");
         out.println("  redis-cli -c -p " + port + " set hello world");
-        out.println("  redis-cli -c -p " + nodes.get(1).port + " get hello");
-        out.println("  redis-cli --cluster check " + HOST + ":" + port);
-        out.println("or from Java, with Jedis:");
-        out.println("  var jedis = RedisClusterClient.create(new HostAndPort(\"" + HOST + "\", " + port + "));");
-        out.println("  jedis.set(\"hello\", \"world\");");
+        out.println("  RedisClusterClient.create(new HostAndPort(\"" + HOST + "\", " + port + "))  // Jedis");
+        out.println("Plain clients work at the gateway ports " + ports(GATEWAY_OFFSET) + ":");
+        out.println("  redis-cli -p " + (port + GATEWAY_OFFSET) + " get hello");
+        out.println("At both, a transaction or script needs its keys in one slot. For applications that");
+        out.println("don't know that, such as Sidekiq, Celery and BullMQ, run instead:");
+        out.println("  ./rondo demo --replicated");
         suggestFaults(port);
+    }
+
+    private String ports(int offset) {
+        return nodes.stream().map(node -> Integer.toString(node.port + offset)).collect(Collectors.joining(", "));
     }
 
     private static List<String> raftInfo(RespClient client) throws IOException {
@@ -303,7 +317,7 @@ public final class Demo {
         }
         out.println();
         out.println("Look at it in a browser: http://" + HOST + ":" + (port + CONSOLE_OFFSET) + "/");
-        out.println("Try it from another shell. Every port leads to the primary:");
+        out.println("All clients without cluster mode work at the ports " + ports(0) + ". Each leads to the primary:");
         out.println("  redis-cli -p " + port + " mset hello world answer 42");
         out.println("  redis-cli -p " + nodes.get(1).port + " get hello");
         suggestFaults(port);

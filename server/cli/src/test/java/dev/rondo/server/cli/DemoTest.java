@@ -18,7 +18,7 @@ class DemoTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {7001, 8002, 17_003, 17_101})
+    @ValueSource(ints = {7001, 8002, 17_003, 17_101, 17_202})
     void itAvoidsAPortInUse(int taken) throws IOException {
         assertEquals(List.of(7011, 7012, 7013), Demo.freePorts(port -> port != taken));
     }
@@ -32,7 +32,7 @@ class DemoTest {
                 "node 5002 can't have the port 15002; choose other --ports, or stop the program that has this port",
                 refusal(() -> Demo.checked(List.of(5001, 5002, 5003), port -> port != 15_002)));
         assertEquals(
-                "--ports: name 3 different ports from 1 to 55435",
+                "--ports: name 3 different ports from 1 to 55335",
                 refusal(() -> Demo.checked(List.of(5001, 5002, 60_000), port -> true)));
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.ChildProcesses;
+import dev.rondo.compat.testkit.ManualPage;
 import dev.rondo.compat.testkit.RedisCli;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoNodes;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The first minute of a stranger with Rondo: one command starts three nodes, redis-cli works, Ctrl-C ends it all. */
 class DemoIT {
-    private static final Pattern INVITATION = Pattern.compile("redis-cli -c -p (\\d+)");
+    private static final Pattern INVITATION = Pattern.compile("(?s)redis-cli -c -p (\\d+).*Ctrl-C");
 
     @TempDir
     private Path folder;
@@ -85,10 +86,14 @@ class DemoIT {
 
         // The kill may lose a write that has not reached the replica. WAIT counts only for its own connection.
         RedisCli.runWithInput(ports.get(0), "set hello world\nwait 1 20000\n", "-c");
-        ProcessHandle.of(pids.get(1)).orElseThrow().destroyForcibly();
+        assertEquals("world", RedisCli.run(gatewayPort(), "get", "hello").output());
+        new ManualPage("../../README.md", Files.createDirectory(folder.resolve("shell")))
+                .replacing(" 7001", " " + ports.get(0))
+                .replacing(" 7002", " " + ports.get(1))
+                .followSession(); // kills the first node
         Awaitility.await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> {
             assertEquals(
-                    "world", RedisCli.run(ports.get(0), "-c", "get", "hello").output());
+                    "world", RedisCli.run(ports.get(1), "-c", "get", "hello").output());
             assertEquals(
                     "world", RedisCli.run(ports.get(2), "-c", "get", "hello").output());
         });
@@ -109,6 +114,12 @@ class DemoIT {
 
         startTheDemo();
         assertEquals("world", RedisCli.run(ports.get(0), "-c", "get", "hello").output(), "it has kept its keys");
+    }
+
+    private int gatewayPort() throws IOException {
+        Matcher named = Pattern.compile("gateway ports (\\d+)").matcher(Files.readString(folder.resolve("demo.log")));
+        assertTrue(named.find());
+        return Integer.parseInt(named.group(1));
     }
 
     private static List<Integer> portsOfCluster(int port) {

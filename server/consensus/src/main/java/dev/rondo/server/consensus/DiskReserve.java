@@ -13,6 +13,9 @@ import org.slf4j.LoggerFactory;
 /**
  * A file of zeros that gives its room to the WAL when the disk is full. It is for the writes under way, elections and
  * restarts. Used by one thread at a time.
+ *
+ * <p>Zeros at the end of a segment would not help a start, which begins a new segment, nor a file system that copies on
+ * write.
  */
 final class DiskReserve {
     static final long MIN_BYTES = 4L << 20;

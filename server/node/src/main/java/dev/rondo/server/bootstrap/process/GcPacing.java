@@ -17,6 +17,7 @@ import java.util.Optional;
 public final class GcPacing {
     /** The flags that keep the process close to its data. Most are experimental. */
     public static final List<String> FLAGS = List.of(
+            // The heuristics stay the default. In a full heap, "compact" moves more objects than there is room for.
             // By default, a quarter of each region may stay garbage, and empty regions are kept for five minutes.
             "-XX:ShenandoahGarbageThreshold=10",
             "-XX:ShenandoahUncommitDelay=10000",

@@ -1,4 +1,4 @@
-# Alert rules of Prometheus for Rondo. server/docs/operating/monitoring.md says what to do about each.
+# Alert rules of Prometheus for Rondo. server/docs/operating/troubleshooting.md says what to do about each.
 # "job" must be the job_name that scrapes the nodes.
 groups:
   - name: rondo

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -116,6 +117,26 @@ class ReplicatedCommandsTest {
         assertEquals("[2, 1]", run(replica, "LRANGE copy 0 -1"));
         assertEquals("10", run(replica, "SELECT 1; GET renamed"));
         assertEquals("[0, [kept]]", run(replica, "SELECT 2; SCAN 0"));
+    }
+
+    @Test
+    void infoRaftOfThePrimaryNamesEachReplicaByItsMainPort() {
+        run(primary, "SET a 1");
+        for (RondoServer node : group.replicas()) {
+            String line = ":address=127.0.0.1:" + node.port() + ",state=in_sync,missing=0,lag=0\r\n";
+            eventually(() -> assertTrue(run(primary, "INFO raft").contains(line), line));
+        }
+        assertFalse(run(replica, "INFO raft").contains("raft_replica0"));
+    }
+
+    @Test
+    void infoRaftOfEachNodeHasTheTermOfThePrimary() {
+        eventually(() -> {
+            String term = run(primary, "INFO raft").replaceAll("(?s).*role=leader,term=(\\d+).*", "$1");
+            for (WireClient node : List.of(primary, replica)) {
+                assertTrue(run(node, "INFO raft").contains("raft_term:" + term + "\r\n"), term);
+            }
+        });
     }
 
     @Test

@@ -294,9 +294,35 @@ final class ReplicatedGroup implements Group {
         int voters = status.voters().size();
         text.field("raft_role", isPrimary() ? "primary" : "replica")
                 .field("raft_primary", primary == null ? "" : primary.address())
+                .field("raft_term", term())
                 .field("raft_voters", voters)
                 .field("raft_replicas_in_sync", inSyncReplicas())
                 .field("raft_warning", requireNonNullElse(ReplicaPlanner.sizeWarning(voters), ""));
+        if (isPrimary()) {
+            describeReplicas(text);
+        }
+    }
+
+    /** Unlike INFO replication, these lines name a replica by its main port, and stay while it is down. */
+    private void describeReplicas(InfoText text) {
+        List<GroupMember> replicas = new ArrayList<>();
+        long ownOffset = 0;
+        for (GroupMember each : members()) {
+            if (each.member().id().equals(self.id())) {
+                ownOffset = each.offset();
+            } else {
+                replicas.add(each);
+            }
+        }
+        for (int i = 0; i < replicas.size(); i++) {
+            GroupMember replica = replicas.get(i);
+            String state = !replica.isUp() ? "down" : replica.isInSync() ? "in_sync" : "behind";
+            long missing = Math.max(0, ownOffset - replica.offset()); // its heartbeat can be newer than this node's
+            text.field(
+                    "raft_replica" + i,
+                    "address=" + replica.member().address() + ",state=" + state + ",missing=" + missing + ",lag="
+                            + replica.lagSeconds());
+        }
     }
 
     void addTo(Metrics metrics) {

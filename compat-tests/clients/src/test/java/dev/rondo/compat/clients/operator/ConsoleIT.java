@@ -137,10 +137,12 @@ class ConsoleIT {
     void theRingShowsThePrimariesTheReplicasAndTheLinksOfAllNodes() {
         show("Cluster");
         for (String part : List.of("path.primary", "path.replica", "g")) {
+            // With Raft, every node has every slot, and one node may never be named as the first replica.
+            int colours = cluster.isRaft() && part.equals("path.replica") ? 2 : 3;
             browser.awaitValue(
-                    "3",
+                    "true",
                     "new Set([...document.querySelectorAll('#ring " + part
-                            + "')].map((each) => getComputedStyle(each).color)).size");
+                            + "')].map((each) => getComputedStyle(each).color)).size >= " + colours);
         }
         browser.awaitValue("3", "document.querySelectorAll('#ring line:not(.broken)').length");
         for (ServerProcess node : cluster.nodes()) {

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.config.StartException;
+import dev.rondo.server.resp.Ascii;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -14,7 +16,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -251,9 +256,61 @@ class ConsoleTest {
             for (int i = 0; i < 3; i++) {
                 assertTrue(next(events, "info").startsWith("127.0.0.1:" + node.port() + " "));
             }
-            // What a server without a cluster refuses is asked only once.
+        }
+    }
+
+    /** The topics of the events, from one reply to INFO until the second one after it. */
+    private static Set<String> topicsOfTwoRounds(BufferedReader events) throws IOException {
+        Set<String> topics = new TreeSet<>();
+        next(events, "info");
+        int rounds = 0;
+        while (rounds < 2) {
+            String line = events.readLine();
+            if (line.equals("event: info")) {
+                rounds++;
+            } else if (line.startsWith("event: ") && !line.equals("event: tick")) {
+                topics.add(line.substring("event: ".length()));
+            }
+        }
+        return topics;
+    }
+
+    @Test
+    void aSingleServerIsAskedNothingAboutACluster() throws IOException {
+        try (PlainNode node = start()) {
+            BufferedReader events = follow();
+            assertEquals("single", next(events, "form"));
+            assertEquals(Set.of("latency"), topicsOfTwoRounds(events));
             String errors = String.valueOf(node.connect().call("INFO", "errorstats"));
-            assertTrue(errors.contains("errorstat_ERR:count=6"), errors);
+            assertFalse(errors.contains("errorstat_"), errors);
+        }
+    }
+
+    @Test
+    void aShardedClusterIsAskedAboutSlotsAndOnlyOnceForWhatItRefuses() throws IOException {
+        try (PlainNode node = start(PlainNode.clusterOfOne("enable-admin-command", "no"))) {
+            BufferedReader events = follow();
+            assertEquals("sharded", next(events, "form"));
+            assertEquals(
+                    Set.of("latency", "links", "slot-stats", "nodes", "slots", "cluster-slots", "check"),
+                    topicsOfTwoRounds(events));
+            String errors = String.valueOf(node.connect().call("INFO", "errorstats"));
+            assertTrue(errors.contains("errorstat_ERR:count=4"), errors);
+        }
+    }
+
+    @Test
+    void aReplicatedServerIsAskedAboutItsLogAndNotAboutSlots() throws IOException, StartException {
+        try (LocalCluster group =
+                LocalCluster.start(1, "cluster-enabled no", "commit-mode async", "console-port " + port)) {
+            BufferedReader events = follow();
+            assertEquals("replicated", next(events, "form"));
+            assertEquals(Set.of("latency", "links", "nodes", "check"), topicsOfTwoRounds(events));
+
+            String data = next(events, "info");
+            String info = Ascii.string(Base64.getDecoder().decode(data.substring(data.indexOf(' ') + 1)));
+            assertTrue(info.contains("raft_primary:127.0.0.1:" + group.primary().port() + "\r\nraft_term:"), info);
+            assertTrue(info.contains("raft_disk_full:0") && info.contains("quarantined_keys:0"), info);
         }
     }
 }

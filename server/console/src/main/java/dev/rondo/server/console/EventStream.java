@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends one page what happens in the cluster, as server-sent events. The event's name is the topic, and its data the
- * name of the node and the reply of the node in base64. The first event names who is logged in. Confined to the
- * console's event loop.
+ * name of the node and the reply of the node in base64. The first two events name who is logged in, and the form.
+ * Confined to the console's event loop.
  *
  * @see <a href="https://html.spec.whatwg.org/multipage/server-sent-events.html">Server-sent events</a>
  */
@@ -60,6 +61,7 @@ final class EventStream implements NodePoller.Events {
                         TimeUnit.MILLISECONDS);
         page.closeFuture().addListener(closed -> end());
         send("user", login == null ? "" : Base64.getEncoder().encodeToString(login.user()));
+        send("form", nodes.form().name().toLowerCase(Locale.ROOT));
     }
 
     private void tick() {
@@ -85,7 +87,9 @@ final class EventStream implements NodePoller.Events {
                 }
                 send("member", node.name());
                 watches.put(
-                        node.name(), new NodePoller(page.eventLoop(), node, () -> logins.handshake(login, node), this));
+                        node.name(),
+                        new NodePoller(
+                                page.eventLoop(), node, nodes.form(), () -> logins.handshake(login, node), this));
             }
         }
         watches.values().removeIf(watch -> {

@@ -1,5 +1,6 @@
 package dev.rondo.server.console;
 
+import dev.rondo.server.config.Form;
 import dev.rondo.server.net.Upstream;
 import dev.rondo.server.resp.Ascii;
 import io.netty.channel.EventLoop;
@@ -41,22 +42,6 @@ final class NodePoller implements Upstream.Events {
     /** Replaces the request for the largest slots while the node measures the load of slots. */
     private static final byte[][] SLOTS_BY_LOAD = words("CLUSTER SLOT-STATS ORDERBY CPU-USEC LIMIT 8");
 
-    /** The requests to every node, by topic. */
-    private static final Map<String, byte[][]> OF_EACH_NODE = new LinkedHashMap<>();
-    /** The requests to the console's own node only, by topic. All nodes would give the same replies. */
-    private static final Map<String, byte[][]> OF_THE_CLUSTER = new LinkedHashMap<>();
-
-    static {
-        OF_EACH_NODE.put("info", words("INFO server clients memory stats replication keyspace"));
-        OF_EACH_NODE.put("latency", words("LATENCY HISTOGRAM"));
-        OF_EACH_NODE.put("links", words("RONDO LINKS"));
-        OF_EACH_NODE.put(SLOT_STATS, words("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 8"));
-        OF_THE_CLUSTER.put("nodes", words("RONDO NODES"));
-        OF_THE_CLUSTER.put("slots", words("RONDO SLOTS"));
-        OF_THE_CLUSTER.put("cluster-slots", words("CLUSTER SLOTS")); // for users who may not run RONDO
-        OF_THE_CLUSTER.put("check", words("RONDO CHECK")); // last, because it waits for the other nodes
-    }
-
     private final EventLoop loop;
     private final NodeAddress node;
     private final Supplier<Logins.Handshake> login;
@@ -77,15 +62,38 @@ final class NodePoller implements Upstream.Events {
     private boolean isEnded;
 
     /** {@code login} is asked for each new connection. */
-    NodePoller(EventLoop loop, NodeAddress node, Supplier<Logins.Handshake> login, Events events) {
+    NodePoller(EventLoop loop, NodeAddress node, Form form, Supplier<Logins.Handshake> login, Events events) {
         this.loop = loop;
         this.node = node;
         this.login = login;
         this.events = events;
-        this.requests = new LinkedHashMap<>(OF_EACH_NODE);
-        if (node.isOwn()) {
-            requests.putAll(OF_THE_CLUSTER);
+        this.requests = requestsOf(form, node.isOwn());
+    }
+
+    /**
+     * The requests that this form can answer, by topic. Only the console's own node is asked about the whole cluster,
+     * because all nodes would give the same replies.
+     */
+    private static Map<String, byte[][]> requestsOf(Form form, boolean isOwn) {
+        Map<String, byte[][]> requests = new LinkedHashMap<>();
+        requests.put("info", words("INFO server clients memory stats keyspace raft"));
+        requests.put("latency", words("LATENCY HISTOGRAM"));
+        if (form == Form.SINGLE) {
+            return requests;
         }
+        requests.put("links", words("RONDO LINKS"));
+        if (form == Form.SHARDED) {
+            requests.put(SLOT_STATS, words("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 8"));
+        }
+        if (isOwn) {
+            requests.put("nodes", words("RONDO NODES"));
+            if (form == Form.SHARDED) {
+                requests.put("slots", words("RONDO SLOTS"));
+                requests.put("cluster-slots", words("CLUSTER SLOTS")); // for users who may not run RONDO
+            }
+            requests.put("check", words("RONDO CHECK")); // last, because it waits for the other nodes
+        }
+        return requests;
     }
 
     private static byte[][] words(String request) {

@@ -19,6 +19,8 @@ final class PageFiles {
             "dom",
             "cluster",
             "overview",
+            "replication",
+            "storage",
             "actions",
             "replicas",
             "hot",

@@ -1,6 +1,6 @@
 // What the buttons of the cluster do: the actions of ./rondo admin. The page shows the error of one that fails.
 
-import { answering, isGroup, label, nodes, self } from './cluster.js';
+import { answering, form, label, nodes, self } from './cluster.js';
 import { compare } from './replicas.js';
 import { confirmed, count, element, find, many, notify, onClick, write } from './dom.js';
 import { ask } from './resp.js';
@@ -8,12 +8,13 @@ import { ask } from './resp.js';
 const MAX_DIFFERENCES = 8;
 
 export async function removeNode(name) {
-  if (await confirmed(`Remove ${name} from the cluster?`,
-    `${isGroup() ? 'The node ends, and its clients must connect again.'
+  const isGroup = form === 'replicated';
+  if (await confirmed(`Remove ${name} from the ${isGroup ? 'group' : 'cluster'}?`,
+    `${isGroup ? 'The node ends, and its clients must connect again.'
       : 'The node hands over its slots and ends. Clients notice nothing.'} Only its machine can start it again.`,
     'Remove')) {
     await ask(self, 'CLUSTER', 'LEAVE', name);
-    notify(isGroup() ? `${name} leaves the group.` : `${name} hands over its slots.`);
+    notify(isGroup ? `${name} leaves the group.` : `${name} hands over its slots.`);
   }
 }
 

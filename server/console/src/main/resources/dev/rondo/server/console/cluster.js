@@ -24,16 +24,16 @@ export const news = [];
 export let obstacle = '';
 /** The answer of the safety check; null until there is one. */
 export let safety = null;
-/** Whether this is a server without a cluster. */
-export let isPlain = false;
-/** Whether this is a replicated server. It looks like a plain one with several nodes. */
-export const isGroup = () => isPlain && nodes.size > 1;
-/** The primary of a replicated server; undefined if none answers. */
-export const groupPrimary = () => (isGroup() ? answering().find(({ info }) => info.role === 'master')?.name : undefined);
+/** 'single', 'replicated' or 'sharded'; empty until the console has said it. */
+export let form = '';
+/** The name and term of the primary of a replicated server; null if no node knows one. */
+export let primary = null;
+/** Whether the page has had a primary, so that changes are news. */
+let hadPrimary = false;
 
 function node(name) {
   if (!nodes.has(name)) {
-    if (slots.length) tell(`${label(name)} has joined.`);
+    if (slots.length || hadPrimary) tell(`${label(name)} has joined.`);
     nodes.set(name, { name, state: 'reachable', isSilent: false, info: {}, links: [], topSlots: [] });
   }
   return nodes.get(name);
@@ -52,6 +52,16 @@ export function sorted() {
 
 /** The nodes that answer. */
 export const answering = () => sorted().filter(({ isSilent }) => !isSilent);
+
+/** What the primary of a replicated server says of a replica: state, missing writes and lag. Undefined if nothing. */
+export function progressOf(name) {
+  const source = nodes.get(primary?.name);
+  return source?.isSilent ? undefined : source?.progress?.find(({ address }) => address === name);
+}
+
+/** Whether a node is a member, but does not let clients in yet. */
+export const isStarting = ({ name, isSilent, info, state }) => isSilent && !info.server_time_usec
+  && !['away', 'unreachable'].includes(state) && (form === 'sharded' || progressOf(name)?.state === 'behind');
 
 /** The class that gives an element the colour of a node. */
 export const colour = (name) => (nodes.has(name) ? `node-${nodes.get(name).colour}` : 'nobody');
@@ -74,6 +84,8 @@ const topics = {
   info(of, reply) {
     of.info = Object.fromEntries(reply.split('\r\n').map((line) => line.split(/:(.*)/).slice(0, 2)));
     of.keys = [...reply.matchAll(/^db\d+:keys=(\d+)/gm)].reduce((sum, [, keys]) => sum + Number(keys), 0);
+    of.progress = [...reply.matchAll(/^raft_replica\d+:(.*)/gm)]
+      .map(([, line]) => Object.fromEntries(line.split(',').map((field) => field.split('='))));
   },
 
   /** Rate and 99th percentile since the last reply. Histograms count from the start of the node. */
@@ -163,15 +175,10 @@ function useSlots(ranges) {
   const before = primaries(slots);
   slots = ranges;
   if (!before.length) return;
-  if (isGroup()) {
-    const primary = slots[0]?.owners[0];
-    if (primary && primary !== before[0]) tell(`${label(primary)} is the primary.`);
-    return;
-  }
   const moved = new Map();
-  primaries(slots).forEach((primary, slot) => {
-    if (primary !== before[slot]) {
-      const move = `${before[slot] ?? ''} ${primary ?? ''}`;
+  primaries(slots).forEach((owner, slot) => {
+    if (owner !== before[slot]) {
+      const move = `${before[slot] ?? ''} ${owner ?? ''}`;
       moved.set(move, (moved.get(move) ?? 0) + 1);
     }
   });
@@ -192,6 +199,19 @@ function primaries(ranges) {
   return all;
 }
 
+/** Nodes can disagree during an election or a split. The highest term wins. */
+function findPrimary() {
+  const before = primary;
+  primary = answering()
+    .filter(({ info }) => info.raft_primary)
+    .map(({ info }) => ({ name: info.raft_primary, term: Number(info.raft_term) }))
+    .sort((a, b) => b.term - a.term)[0] ?? null;
+  if (hadPrimary && primary?.name !== before?.name) {
+    tell(primary ? `${label(primary.name)} is the primary, in term ${primary.term}.` : 'There is no primary.');
+  }
+  hadPrimary ||= primary !== null;
+}
+
 function forget(name) {
   if (nodes.delete(name)) tell(`${label(name)} can't be reached.`);
 }
@@ -199,7 +219,7 @@ function forget(name) {
 // ---- events ----
 
 function takeReply(topic, name, reply) {
-  if (topic === 'nodes') self = name; // nobody else is asked for it
+  if (topic === 'nodes' || form === 'single') self = name; // nobody else is asked for it
   const of = node(name);
   of.isSilent = false;
   if (!(reply instanceof ReplyError)) {
@@ -209,12 +229,6 @@ function takeReply(topic, name, reply) {
     dispatchEvent(new Event('login-needed'));
   } else if (topic === 'nodes') {
     obstacle = reply.message;
-  } else if (topic === 'cluster-slots' && reply.message.includes('cluster support disabled')) {
-    isPlain = true;
-  }
-  if (isPlain && obstacle) { // RONDO SLOTS gives no answer
-    const owners = [isGroup() ? groupPrimary() : self].filter(Boolean);
-    useSlots([{ first: 0, last: SLOTS - 1, owners, target: owners }]);
   }
 }
 
@@ -222,11 +236,13 @@ function take(topic, data) {
   const [name, text] = data.split(' ');
   if (topic in topics) takeReply(topic, name, replyInBase64(text));
   else if (topic === 'user') user = atob(data);
+  else if (topic === 'form') form = data;
   else if (topic === 'member') node(name);
   else if (topic === 'gone') forget(name);
   else if (topic === 'silent' && nodes.has(name)) {
     Object.assign(nodes.get(name), { isSilent: true, rate: null, p99Ms: null, latest: null });
   }
+  if (form === 'replicated') findPrimary();
 }
 
 /** Follows the cluster for as long as the page is open. Calls changed(topic) after each event. */

@@ -41,6 +41,7 @@ function changed(topic) {
   requestAnimationFrame(() => {
     isDue = false;
     if (!cluster.self) return;
+    document.body.dataset.form = cluster.form;
     overview.render();
     hot.render();
     terminal.render();

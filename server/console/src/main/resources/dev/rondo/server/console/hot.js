@@ -1,6 +1,6 @@
 // The keys and slots that cost the most. Measuring slows the nodes down, so it begins only with a button.
 
-import { answering, colour, isPlain, label, sorted } from './cluster.js';
+import { answering, colour, label, sorted } from './cluster.js';
 import { count, duration, element, find, match, onClick, size, write } from './dom.js';
 import { ask, fields, pairs, shown } from './resp.js';
 
@@ -14,7 +14,8 @@ const known = (value, format) => (value === undefined || Number.isNaN(value) ? '
 
 function row(title, node, figures) {
   return element('tr', {}, element('th', { scope: 'row' }, title),
-    element('td', { class: 'node' }, element('span', { class: `dot ${colour(node)}` }), label(node)),
+    element('td', { class: 'node', 'data-forms': 'replicated sharded' },
+      element('span', { class: `dot ${colour(node)}` }), label(node)),
     ...figures.map((text) => element('td', { class: 'number' }, text)));
 }
 
@@ -71,11 +72,9 @@ export function render() {
   match(find('hot-slots'), top, ({ slot, node }) => `${slot} ${node}`,
     (each) => row(String(each.slot), each.node, figuresOf(each)),
     ({ cells }, each) => figuresOf(each).forEach((text, index) => write(cells[index + 2], text)));
-  find('measure-slots').hidden = isPlain;
   write(find('measure-slots'), isMeasured() ? 'Stop measuring' : 'Measure');
-  write(find('hot-slots-hint'), isPlain ? 'This server has no slots.'
-    : isMeasured() ? 'What slots have cost since the measuring began.'
-      : 'The load is not measured. These slots have the most keys.');
+  write(find('hot-slots-hint'), isMeasured() ? 'What slots have cost since the measuring began.'
+    : 'The load is not measured. These slots have the most keys.');
 }
 
 export function start() {

@@ -1,6 +1,6 @@
 // The browser of keys. It asks for everything in parts: keys with SCAN, and values page by page.
 
-import { groupPrimary, isGroup, sorted } from './cluster.js';
+import { form, primary, sorted } from './cluster.js';
 import { count, duration, element, find, many, size } from './dom.js';
 import { ReplyError, askIn, bytesOf, pairs, sendIn, shown } from './resp.js';
 
@@ -16,10 +16,16 @@ const expiry = (ms) => (ms < 0 ? 'never' : `in ${duration(ms)}`);
 
 // ---- the search ----
 
+/** The nodes that serve keys. */
+function primaries() {
+  if (form !== 'replicated') return sorted().filter(({ primarySlots }) => primarySlots !== 0);
+  if (!primary) throw new Error('There is no primary.');
+  return [primary];
+}
+
 /** The keys of all nodes, one node after the other. */
 async function* scan(database, pattern, type) {
-  for (const { name, primarySlots } of sorted()) {
-    if (isGroup() ? name !== groupPrimary() : primarySlots === 0) continue;
+  for (const { name } of primaries()) {
     let cursor = '0';
     do {
       const words = ['SCAN', cursor, 'MATCH', bytesOf(pattern), 'COUNT', KEYS_IN_STEP, ...(type ? ['TYPE', type] : [])];
@@ -175,6 +181,11 @@ const types = {
   'TDIS-TYPE': summary('t-digest', 'TDIGEST.INFO'),
 };
 
+const WITHOUT_VALUE = {
+  none: 'This key is gone.',
+  quarantined: 'The value of this key is unknown. Delete or overwrite the key, or run rondo admin quarantine.',
+};
+
 async function open(database, node, key, button) {
   document.querySelector('.key[aria-current]')?.removeAttribute('aria-current');
   button.setAttribute('aria-current', 'true');
@@ -184,8 +195,7 @@ async function open(database, node, key, button) {
     const name = await request('TYPE');
     const type = types[name];
     if (!type) {
-      const text = name === 'none' ? 'This key is gone.' : `A value of type ${name}.`;
-      place.replaceChildren(element('p', { class: 'hint' }, text));
+      place.replaceChildren(element('p', { class: 'hint' }, WITHOUT_VALUE[name] ?? `A value of type ${name}.`));
       return;
     }
     const extent = type.length ? many(await request(type.length), ...type.units) : size(await request('MEMORY USAGE'));
@@ -219,9 +229,9 @@ async function open(database, node, key, button) {
 // ---- the form ----
 
 function begin() {
-  const form = find('search');
-  const database = Number(form.database.value);
-  search = { database, scan: scan(database, form.pattern.value || '*', form.type.value), waiting: [], shown: 0 };
+  const fields = find('search').elements;
+  const database = Number(fields.database.value);
+  search = { database, scan: scan(database, fields.pattern.value || '*', fields.type.value), waiting: [], shown: 0 };
   find('key-list').replaceChildren();
   more(search);
 }
@@ -231,7 +241,16 @@ export function show() {
   if (!search) begin();
 }
 
+function showQuarantined() {
+  const { pattern, type } = find('search').elements;
+  pattern.value = '*';
+  type.value = 'quarantined';
+  begin();
+  location.hash = 'keys';
+}
+
 export function start() {
+  find('show-quarantined').addEventListener('click', showQuarantined);
   find('search').addEventListener('submit', (event) => {
     event.preventDefault();
     begin();

@@ -1,10 +1,12 @@
-// The view of the cluster: ring, tables and buttons.
+// The first view: the state of the whole, the ring of a sharded cluster, nodes and links.
 
 import { breakLink, healLink, removeNode } from './actions.js';
 import {
-  colour, groupPrimary, isGroup, isPlain, nodes, news, obstacle, safety, self, slots, sorted, label, SLOTS,
+  colour, form, isStarting, nodes, news, obstacle, primary, progressOf, safety, self, slots, sorted, label, SLOTS,
 } from './cluster.js';
 import { count, duration, element, find, many, match, size, svg, write } from './dom.js';
+import * as replication from './replication.js';
+import * as storage from './storage.js';
 
 const CENTRE = 200;
 const MAX_LABELS = 12;
@@ -51,7 +53,7 @@ function links() {
       const pair = [of.name, address].sort();
       if (!nodes.has(address)) continue;
       const link = all.get(pair.join()) ?? { pair, isUp: true, cuts: [] };
-      link.isUp &&= state === 'up' && broken === 'no';
+      link.isUp &&= !of.isSilent && state === 'up' && broken === 'no';
       if (broken !== 'no') link.cuts.push({ on: of.name, to: address, broken });
       all.set(pair.join(), link);
     }
@@ -89,33 +91,61 @@ function ring() {
     .map(({ name, primarySlots }) => `${name}: primary of ${count(primarySlots ?? 0)} slots`).join('; '));
 }
 
-/** Whether a node is in the cluster, but does not let clients in yet. */
-const isStarting = ({ isSilent, info, state }) => isSilent && state !== 'away' && !info.server_time_usec;
+// ---- the state of the whole ----
+
 const sum = (ranges) => ranges.reduce((total, { first, last }) => total + last - first + 1, 0);
 
-/** The worst that is to be said about the cluster, with a level. */
-function condition() {
-  const unserved = SLOTS - sum(slots.filter(({ owners }) => owners.length));
-  const moving = sum(slots.filter(({ owners, target }) => owners[0] !== target[0]));
-  const broken = links().filter(({ isUp }) => !isUp).length;
-  const names = (some) => some.map(({ name }) => label(name)).join(', ');
-  const starting = sorted().filter(isStarting);
-  const away = sorted().filter((each) => !isStarting(each) && (each.isSilent || each.state === 'unreachable'));
-  const excluded = sorted().filter(({ state }) => ['away', 'excluded'].includes(state));
-  if (!slots.length) return ['busy', obstacle && 'This user may not see the cluster'];
-  if (unserved && isGroup()) return ['bad', 'The group has no primary'];
-  if (unserved) return ['bad', many(unserved, 'slot is not served', 'slots are not served')];
-  if (away.length) return ['bad', `${names(away)} can't be reached`];
-  if (excluded.length) return ['bad', `${names(excluded)} is excluded from the cluster`];
-  if (broken) return ['bad', many(broken, 'broken link', 'broken links')];
-  if (moving) return ['busy', many(moving, 'slot is moving', 'slots are moving')];
-  if (starting.length) return ['busy', `${names(starting)} is starting`];
-  if (isGroup()) return ['good', `${nodes.size} nodes, the primary is ${label(slots[0].owners[0])}`];
-  return ['good', `${many(nodes.size, 'node', 'nodes')}, all slots served`];
+/** A sentence about the nodes that pass a test; empty if none does. */
+function about(test, ofOne, ofSeveral = ofOne) {
+  const names = sorted().filter(test).map(({ name }) => label(name));
+  return names.length ? `${names.join(', ')} ${names.length === 1 ? ofOne : ofSeveral}` : '';
 }
 
+const amount = (number, one, several) => (number ? many(number, one, several) : '');
+const isAway = (of) => !isStarting(of)
+  && (of.isSilent || of.state === 'unreachable' || progressOf(of.name)?.state === 'down');
+
+/** What any form can suffer from, the worst first. */
+const faults = () => [
+  ['bad', about(isAway, "can't be reached")],
+  ['bad', about(({ state }) => ['away', 'excluded'].includes(state), 'is excluded', 'are excluded')],
+  ['bad', about(storage.hasFullDisk, 'has a full disk', 'have full disks')],
+  ['bad', sorted().some(storage.quarantinedKeys) && 'Keys are quarantined'],
+  ['bad', amount(links().filter(({ isUp }) => !isUp).length, 'broken link', 'broken links')],
+];
+
+const starts = () => ['busy', about(isStarting, 'is starting', 'are starting')];
+const withoutInfo = () => ['busy', !sorted().some(({ info }) => info.run_id) && 'This user may not see the server'];
+
+/** For each form: levels and texts, the worst first. The first one with a text holds. */
+const conditions = {
+  single: () => [withoutInfo(), ...faults(), ['good', 'Single server']],
+
+  replicated: () => [
+    withoutInfo(),
+    ['bad', !primary && 'There is no primary'],
+    ...faults(),
+    starts(),
+    ['busy', about(({ name }) => progressOf(name)?.state === 'behind', 'is behind', 'are behind')],
+    ['good', primary && `${many(nodes.size, 'node', 'nodes')}, the primary is ${label(primary.name)}`],
+  ],
+
+  sharded() {
+    if (!slots.length) return [['busy', obstacle && 'This user may not see the cluster']];
+    const unserved = SLOTS - sum(slots.filter(({ owners }) => owners.length));
+    const moving = sum(slots.filter(({ owners, target }) => owners[0] !== target[0]));
+    return [
+      ['bad', amount(unserved, 'slot is not served', 'slots are not served')],
+      ...faults(),
+      ['busy', amount(moving, 'slot is moving', 'slots are moving')],
+      starts(),
+      ['good', `${many(nodes.size, 'node', 'nodes')}, all slots served`],
+    ];
+  },
+};
+
 function health() {
-  const [level, text] = condition();
+  const [level, text] = conditions[form]().find(([, said]) => said) ?? ['', ''];
   const target = find('health');
   target.className = level;
   write(target, text);
@@ -125,16 +155,17 @@ function health() {
 
 // ---- tables ----
 
-const cell = (name, kind = '') => element('td', { 'data-label': name, class: kind });
+const cell = (name, properties) => element('td', { 'data-label': name, class: 'number', ...properties });
 
 function nodeRow({ name }) {
-  const button = element('button', { class: 'quiet', title: `Remove ${name} from the cluster` }, 'Remove');
+  const button = element('button', { class: 'quiet', title: `Remove ${name}` }, 'Remove');
   button.addEventListener('click', () => removeNode(name));
   return element('tr', {},
     element('th', { scope: 'row' }, element('span', { class: `dot ${colour(name)}` }), element('span'),
       element('small')),
-    ...['Keys', 'Memory', 'Commands/s', 'p99', 'Slots', 'Replicas'].map((each) => cell(each, 'number')),
-    element('td', { class: 'actions' }, button));
+    ...['Keys', 'Memory', 'Commands/s', 'p99'].map((each) => cell(each)),
+    ...['Slots', 'Replicas'].map((each) => cell(each, { 'data-forms': 'sharded' })),
+    element('td', { class: 'actions', 'data-forms': 'replicated sharded' }, button));
 }
 
 function updateNode(row, of) {
@@ -147,8 +178,9 @@ function updateNode(row, of) {
   write(state, [
     isWell ? 'reachable' : isStarting(of) ? 'starting' : of.isSilent ? 'no answer' : of.state,
     isWell && of.stopRefusal && 'must not stop',
-    isGroup() ? (of.name === groupPrimary() ? 'primary' : 'replica') : of.isCoordinator && 'coordinator',
-    of.name === self && 'this page',
+    form === 'replicated' && primary && (of.name === primary.name ? 'primary' : 'replica'),
+    form === 'sharded' && of.isCoordinator && 'coordinator',
+    form !== 'single' && of.name === self && 'this page',
   ].filter(Boolean).join(', '));
   [
     known(of.keys, count),
@@ -190,13 +222,14 @@ function updateLink(row, link) {
 
 export function render() {
   health();
-  ring();
+  if (form === 'sharded') ring();
+  if (form === 'replicated') replication.render();
+  storage.render();
   match(find('nodes'), sorted(), ({ name }) => name, nodeRow, updateNode);
   match(find('links'), links(), ({ pair }) => pair.join(), linkRow, updateLink);
-  write(find('links-hint'), isPlain && !isGroup() ? 'This server has no cluster.'
-    : obstacle && 'Links are shown to users who may send RONDO, if nodes run with --enable-admin-command yes.');
+  write(find('links-hint'),
+    obstacle && 'Links are shown to users who may send RONDO, if nodes run with --enable-admin-command yes.');
   document.querySelectorAll('.for-admins').forEach((button) => { button.hidden = obstacle !== ''; });
-  if (isPlain) ['rebalance', 'compare'].forEach((id) => { find(id).hidden = true; });
   match(find('news'), news.slice(0, 8), ({ at, key }) => `${at} ${key}`, () => element('li'), (item, { at, text }) => {
     write(item, `${new Date(at).toLocaleTimeString('en-GB')}  ${text}`);
   });

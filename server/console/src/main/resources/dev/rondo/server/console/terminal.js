@@ -1,6 +1,6 @@
 // The command line.
 
-import { groupPrimary, self, sorted } from './cluster.js';
+import { primary, self, sorted } from './cluster.js';
 import { element, find, match } from './dom.js';
 import { ReplyError, ask, bytesOf, shown } from './resp.js';
 
@@ -65,8 +65,8 @@ export function render() {
   const target = find('target');
   const option = ({ name }) => element('option', { selected: name === self }, name);
   match(target, sorted(), ({ name }) => name, option, () => {});
-  if (groupPrimary() && groupPrimary() !== offeredPrimary) {
-    offeredPrimary = groupPrimary();
+  if (primary && primary.name !== offeredPrimary) {
+    offeredPrimary = primary.name;
     target.value = offeredPrimary;
   }
 }

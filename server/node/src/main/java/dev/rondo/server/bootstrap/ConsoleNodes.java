@@ -4,6 +4,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.bootstrap.directives.ConfiguredTls;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
 import dev.rondo.server.net.Endpoint;
@@ -42,6 +43,11 @@ final class ConsoleNodes implements Nodes {
         this.config = config;
         this.port = config.get(config.get(Config.TLS_CLUSTER) ? Config.TLS_PORT : Config.PORT);
         this.host = host;
+    }
+
+    @Override
+    public Form form() {
+        return config.form();
     }
 
     @Override

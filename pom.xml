@@ -660,6 +660,7 @@
                 <id>default-compile</id>
                 <configuration>
                   <compilerArgs combine.children="append">
+                    <arg>-Xdoclint:all/protected,-missing</arg> <!-- what the Javadoc of a release checks -->
                     <arg>${errorprone.flags} -XepOpt:NullAway:AnnotatedPackages=dev.rondo -XepOpt:NullAway:AssertsEnabled=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Mixin,picocli.CommandLine.Parameters,picocli.CommandLine.ParentCommand</arg>
                   </compilerArgs>
                 </configuration>

@@ -52,8 +52,8 @@ class ApplicationsIT {
     @ParameterizedTest
     @EnumSource
     @Tag("soak")
-    void aGatewayServesOrRefusesEachAsTheReadmeSays(Library library) throws Throwable {
-        String row = Files.readAllLines(RepositoryRoot.find().resolve("README.md")).stream()
+    void aGatewayServesOrRefusesEachAsTheManualSays(Library library) throws Throwable {
+        String row = Files.readAllLines(RepositoryRoot.find().resolve("server/docs/start/applications.md")).stream()
                 .filter(line -> line.startsWith("| " + library.title))
                 .findFirst()
                 .orElseThrow();

@@ -210,7 +210,7 @@ public final class CommandSpec {
     }
 
     /**
-     * Declares the argument that the command stores in its only key. It may then be a {@link BorrowedValue}, and the
+     * Declares the argument that the command stores in its only key. It may then be a borrowed value, and the
      * command should use {@link Invocation#valueToStore}.
      */
     public CommandSpec stores(int index) {

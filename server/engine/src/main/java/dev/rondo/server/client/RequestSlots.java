@@ -2,7 +2,6 @@ package dev.rondo.server.client;
 
 import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.KeySlot;
 import java.util.LinkedHashSet;
@@ -15,7 +14,7 @@ import java.util.Set;
  * @param queued the commands of the transaction if the request is EXEC; otherwise empty
  */
 public record RequestSlots(CommandSpec spec, byte[][] arguments, List<Transaction.Queued> queued) {
-    /** The indexes, in the order of the keys. {@link CommitLedger#ALL_SLOTS} stands for keys that are not named. */
+    /** The indexes, in the order of the keys. {@link PendingCommit#ALL_SLOTS} stands for keys that are not named. */
     public Set<Integer> find() {
         Set<Integer> slots = new LinkedHashSet<>();
         add(spec, arguments, slots);

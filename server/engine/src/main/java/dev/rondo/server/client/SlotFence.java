@@ -3,7 +3,7 @@ package dev.rondo.server.client;
 import static dev.rondo.server.commit.PendingCommit.ALL_SLOTS;
 
 import dev.rondo.server.command.Errors;
-import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.net.Connection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,7 +55,7 @@ public final class SlotFence {
     /**
      * Fences a slot after an error that invites a repeat.
      *
-     * @param slot an index, or {@link CommitLedger#ALL_SLOTS}
+     * @param slot an index, or {@link PendingCommit#ALL_SLOTS}
      * @param error without the leading '-'
      */
     public void raise(int slot, String error) {

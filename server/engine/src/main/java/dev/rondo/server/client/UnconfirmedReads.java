@@ -3,8 +3,8 @@ package dev.rondo.server.client;
 import static dev.rondo.server.commit.PendingCommit.ALL_SLOTS;
 
 import dev.rondo.server.command.Flag;
-import dev.rondo.server.commit.CommitLedger;
 import dev.rondo.server.commit.CommitMode;
+import dev.rondo.server.commit.PendingCommit;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -46,12 +46,12 @@ public final class UnconfirmedReads {
         return settled == added;
     }
 
-    /** Adds a read of a slot, or of {@link CommitLedger#ALL_SLOTS}. {@link Read#settle} must follow. */
+    /** Adds a read of a slot, or of {@link PendingCommit#ALL_SLOTS}. {@link Read#settle} must follow. */
     public Read add(int slot) {
         return new Read(added++, slot);
     }
 
-    /** Notes that the client has written to a slot, or to {@link CommitLedger#ALL_SLOTS}, behind the reads so far. */
+    /** Notes that the client has written to a slot, or to {@link PendingCommit#ALL_SLOTS}, behind the reads so far. */
     public void wrote(int slot) {
         readsBeforeWrite.put(slot, added);
     }

@@ -54,10 +54,10 @@ class TestClockTest {
                     Set.of("{a}short", "{a}hash"),
                     Set.of(((List<?>) events.read()).get(3), ((List<?>) events.read()).get(3)));
             assertEquals(List.of("long"), client.call("HKEYS", "{a}hash"));
-            assertEquals(3600, (long) client.call("TTL", "{a}long"), 60);
+            assertEquals(3600, (double) (long) client.call("TTL", "{a}long"), 60);
             assertTrue(claimer.read().toString().contains("1-1"));
             long serverSeconds = Long.parseLong((String) ((List<?>) client.call("TIME")).get(0));
-            assertEquals(rondo.clock().instant().getEpochSecond(), serverSeconds, 60);
+            assertEquals(0, (double) (rondo.clock().instant().getEpochSecond() - serverSeconds), 60);
 
             // Longer than the longest election timeout.
             await().during(Duration.ofMillis(size == 1 ? 0 : 2500))
@@ -103,7 +103,7 @@ class TestClockTest {
             rondo.clock().advance(HOUR);
             rondo.kill(rondo.primary());
             try (WireClient client = WireClient.to(rondo.primary().port())) {
-                assertEquals(3600, (long) client.call("TTL", "key"), 60);
+                assertEquals(3600, (double) (long) client.call("TTL", "key"), 60);
             }
         }
     }
@@ -117,6 +117,6 @@ class TestClockTest {
         assertTrue(message.startsWith("The clock can't be set back"), message);
         assertThrows(IllegalArgumentException.class, () -> clock.advance(Duration.ofSeconds(Long.MAX_VALUE)));
         Instant inParis = clock.withZone(ZoneId.of("Europe/Paris")).instant();
-        assertEquals(3600, Duration.between(Instant.now(), inParis).toSeconds(), 60);
+        assertEquals(3600, (double) Duration.between(Instant.now(), inParis).toSeconds(), 60);
     }
 }

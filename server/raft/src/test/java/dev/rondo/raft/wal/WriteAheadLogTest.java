@@ -149,7 +149,7 @@ class WriteAheadLogTest {
         assertEquals(grown, folder.sizeBytes());
 
         log.write(List.of(entry(1, 4, "x".repeat(2 << 20))));
-        assertEquals(2 << 20, folder.sizeBytes(), 1000);
+        assertEquals(2 << 20, (double) folder.sizeBytes(), 1000);
     }
 
     @Test

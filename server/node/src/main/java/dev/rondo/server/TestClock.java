@@ -22,6 +22,7 @@ public final class TestClock extends Clock {
     private static final Duration MAX_ADVANCE = Duration.ofDays(36_525);
 
     private final AtomicLong advanceMs = new AtomicLong();
+    private final InstantSource source = () -> Instant.now().plusMillis(advanceMs.get());
     private final Supplier<List<RondoServer>> nodes;
 
     TestClock(Supplier<List<RondoServer>> nodes) {
@@ -55,7 +56,7 @@ public final class TestClock extends Clock {
 
     @Override
     public Instant instant() {
-        return Instant.now().plusMillis(advanceMs.get());
+        return source.instant();
     }
 
     @Override
@@ -65,7 +66,6 @@ public final class TestClock extends Clock {
 
     @Override
     public Clock withZone(ZoneId zone) {
-        InstantSource source = this::instant;
         return source.withZone(zone);
     }
 }

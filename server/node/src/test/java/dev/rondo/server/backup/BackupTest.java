@@ -3,6 +3,7 @@ package dev.rondo.server.backup;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,7 +16,11 @@ import dev.rondo.server.backup.store.Progress;
 import dev.rondo.server.backup.store.Retention;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.backup.store.Supplement;
 import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Directive;
+import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
@@ -26,11 +31,13 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -154,7 +161,7 @@ class BackupTest {
             });
             assertEquals(KEYS, keysOf(failedOver).size());
             assertEquals(
-                    failedOver.manifest().parts().size() + 1,
+                    failedOver.manifest().parts().size() + Supplement.values().length + 1,
                     store().list("failed-over/").size());
         }
     }
@@ -261,7 +268,8 @@ class BackupTest {
             client.hset("hash", "field", "value");
             take(node.port(), "b");
         }
-        Executable verify = () -> keysOf(StoredBackup.open(store(), "b/"));
+        Executable verify = () -> StoredBackup.open(store(), "b/").verify(BuiltIns.TYPES, Progress.NONE);
+        assertEquals(List.of("manifest", "part-1.rdb", "settings.conf", "users.acl"), store().list("b/"));
         for (String name : store().list("b/")) {
             Path file = folder.resolve("b").resolve(name);
             byte[] good = Files.readAllBytes(file);
@@ -283,7 +291,8 @@ class BackupTest {
 
     @Test
     void onlyAFolderWithFilesOfABackupCountsAsAnIncompleteOne() throws IOException {
-        for (String file : List.of("lost+found/part-1.rdb", "notes/todo.txt", "killed/part-1.rdb.7.tmp")) {
+        for (String file :
+                List.of("lost+found/part-1.rdb", "notes/todo.txt", "etc/users.acl", "killed/part-1.rdb.7.tmp")) {
             Files.createDirectories(folder.resolve(file).getParent());
             Files.createFile(folder.resolve(file));
         }
@@ -298,7 +307,9 @@ class BackupTest {
         BackupManifest.Part low = new BackupManifest.Part("part-1.rdb", 0, 0, "0", SlotRanges.parse("0-99"));
         for (String rest : List.of("99-16383", "101-16383", "99-16382")) {
             BackupManifest.Part high = new BackupManifest.Part("part-2.rdb", 0, 0, "0", SlotRanges.parse(rest));
-            assertThrows(IllegalArgumentException.class, () -> new BackupManifest(Instant.EPOCH, List.of(low, high)));
+            assertThrows(
+                    IllegalArgumentException.class,
+                    () -> new BackupManifest(Instant.EPOCH, List.of(low, high), List.of()));
         }
     }
 
@@ -421,7 +432,8 @@ class BackupTest {
                     links,
                     new BackupManifest(
                             Instant.now().minusSeconds(3600),
-                            take(node.port(), "b").manifest().parts()));
+                            take(node.port(), "b").manifest().parts(),
+                            List.of()));
             await().until(() -> !age(port).equals("+Inf"));
             assertEquals(3600, Double.parseDouble(age(port)), 180);
         }
@@ -431,6 +443,84 @@ class BackupTest {
         try (InputStream page =
                 URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
             return Ascii.string(page.readAllBytes()).replaceFirst("(?s).*\nrondo_backup_age_seconds (\\S+).*", "$1");
+        }
+    }
+
+    @Test
+    void aBackupHasNoSecretInClearAndOnlyItsOwnerReadsIt() throws Exception {
+        String secret = "a-secret-that-nobody-may-see";
+        Config config = new Config();
+        for (Directive<?> directive : Config.directives()) {
+            if (directive.isSecret()) {
+                config.set(directive.name(), secret);
+            }
+        }
+        assertFalse(Ascii.string(SettingsFile.encode(config)).contains(secret));
+
+        try (RondoServer node = plain();
+                Jedis client = client(node.port())) {
+            client.configSet("masterauth", secret);
+            client.aclSetUser("alice", "on", ">" + secret);
+            String users = Ascii.string(take(node.port(), "b").read(Supplement.USERS));
+            assertTrue(users.contains(HexFormat.of().formatHex(Sha256.of(Ascii.bytes(secret)))), users);
+        }
+        for (String name : store().list("b/")) {
+            Path file = folder.resolve("b").resolve(name);
+            assertFalse(Ascii.string(Files.readAllBytes(file)).contains(secret), name);
+            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), name);
+        }
+    }
+
+    @Test
+    void aNodeStartsWithTheUsersAndSettingsFilesOfABackup() throws Exception {
+        try (RondoServer node = plain();
+                Jedis client = client(node.port())) {
+            client.aclSetUser("alice", "on", ">secret", "~app:*", "+get");
+            client.configSet("client-output-buffer-limit", "normal 1mb 2mb 3");
+            take(node.port(), "b");
+            try (RondoServer other = RondoServer.builder()
+                            .file(folder.resolve("b/settings.conf"))
+                            .set("cluster-enabled", "no")
+                            .set("aclfile", folder.resolve("b/users.acl").toString())
+                            .start();
+                    Jedis second = client(other.port())) {
+                assertEquals(client.aclList(), second.aclList());
+                assertEquals(client.configGet("client-*"), second.configGet("client-*"));
+            }
+        }
+    }
+
+    @Test
+    void settingsOfABackupCannotSetASecretOrASchedule() {
+        for (String line : List.of("requirepass x", "masterauth x", "backup-target /x", "dbfilename x", "novel x")) {
+            assertFails("is no cluster setting", () -> SettingsFile.decode(Ascii.bytes(line)));
+        }
+        assertFails("timeout is invalid", () -> SettingsFile.decode(Ascii.bytes("timeout soon")));
+        assertFails("not a name and a value", () -> SettingsFile.decode(Ascii.bytes("timeout")));
+    }
+
+    @Test
+    void aFaultNeverLeavesABackupWithoutItsUsers() throws Exception {
+        try (RondoServer node = plain()) {
+            AtomicBoolean isFirst = new AtomicBoolean(true);
+            StoredBackup backup = take(node.port(), "b", (port, step) -> {
+                if (step == SnapshotStep.USERS && isFirst.getAndSet(false)) {
+                    throw new UnavailableException("the link is broken");
+                }
+            });
+            assertTrue(Ascii.string(backup.read(Supplement.USERS)).startsWith("user default on "));
+        }
+    }
+
+    @Test
+    void aRenamedCommandKeepsItsContentsOutOfAClientsBackup() throws Exception {
+        try (RondoServer node = RondoServer.builder()
+                .set("cluster-enabled", "no")
+                .set("rename-command", "acl hidden")
+                .start()) {
+            BackupManifest manifest = take(node.port(), "b").manifest();
+            assertFalse(manifest.has(Supplement.USERS));
+            assertTrue(manifest.has(Supplement.SETTINGS));
         }
     }
 

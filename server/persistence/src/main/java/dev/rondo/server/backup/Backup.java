@@ -7,10 +7,12 @@ import dev.rondo.runtime.Waits;
 import dev.rondo.server.backup.ClusterLinks.LinkedNode;
 import dev.rondo.server.backup.store.BackupManifest;
 import dev.rondo.server.backup.store.BackupManifest.Part;
+import dev.rondo.server.backup.store.BackupManifest.SupplementFile;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.Progress;
 import dev.rondo.server.backup.store.SlotRanges;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.backup.store.Supplement;
 import dev.rondo.server.jvm.Sha256;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
@@ -21,9 +23,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -42,7 +48,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes one backup. In each round, it asks the nodes for the slots that it still lacks, and streams their snapshots to
  * the store side by side. After a failover or a move, the next round gets the rest. A common cut needs all slots in one
- * round. For one thread.
+ * round. Users and settings come from one of the nodes that give a snapshot. For one thread.
  */
 public final class Backup {
     /** How long a backup goes on without getting any further slot. It covers a failover. */
@@ -69,6 +75,8 @@ public final class Backup {
     private final Queue<Part> parts = new ConcurrentLinkedQueue<>();
     private final AtomicInteger files = new AtomicInteger();
     private final AtomicLong keysDone = new AtomicLong();
+    private final Set<Supplement> unasked = EnumSet.allOf(Supplement.class);
+    private final Map<Supplement, byte[]> supplements = new EnumMap<>(Supplement.class);
     private volatile boolean isRoundLost; // the other streams can end
     private boolean needsCommonCut;
     private String obstacle = "no node serves them";
@@ -83,6 +91,12 @@ public final class Backup {
         this.progress = progress;
     }
 
+    /** Like {@link #take}, without users and settings. */
+    public StoredBackup takeKeys(Duration timeout) throws IOException, InterruptedException {
+        unasked.clear();
+        return take(timeout);
+    }
+
     /** Takes the backup, once. After a failure, it deletes its own files. */
     public StoredBackup take(Duration timeout) throws IOException, InterruptedException {
         if (!store.list(folder).isEmpty()) {
@@ -93,18 +107,17 @@ public final class Backup {
             collect(timeout);
             BackupManifest manifest = new BackupManifest(
                     time,
-                    parts.stream().sorted(Comparator.comparing(Part::file)).toList());
-            try (BackupStore.Upload upload = store.create(folder + BackupManifest.FILE)) {
-                byte[] bytes = manifest.encode();
-                upload.write(bytes, 0, bytes.length);
-                upload.commit();
-            }
+                    parts.stream().sorted(Comparator.comparing(Part::file)).toList(),
+                    writeSupplements());
+            write(BackupManifest.FILE, manifest.encode());
             return new StoredBackup(store, folder, manifest);
         } catch (IOException | InterruptedException | RuntimeException e) {
 
             try {
-
                 discardParts();
+                for (Supplement each : supplements.keySet()) {
+                    store.delete(folder + each.file());
+                }
                 store.delete(folder);
             } catch (IOException second) {
                 e.addSuppressed(second);
@@ -113,6 +126,22 @@ public final class Backup {
         } finally {
 
             links.close();
+        }
+    }
+
+    private List<SupplementFile> writeSupplements() throws IOException {
+        List<SupplementFile> written = new ArrayList<>();
+        for (Map.Entry<Supplement, byte[]> each : supplements.entrySet()) {
+            write(each.getKey().file(), each.getValue());
+            written.add(SupplementFile.of(each.getKey(), each.getValue()));
+        }
+        return written;
+    }
+
+    private void write(String file, byte[] contents) throws IOException {
+        try (BackupStore.Upload upload = store.create(folder + file)) {
+            upload.write(contents, 0, contents.length);
+            upload.commit();
         }
     }
 
@@ -172,9 +201,33 @@ public final class Backup {
             return;
         }
         List<NodeSlots> taken = needsCommonCut ? takeAtCommonCut(sources) : onAll(sources, this::takeSnapshot);
+        if (!readSupplements(taken)) {
+            return;
+        }
         keysDone.set(parts.stream().mapToLong(Part::keys).sum());
         long total = keysDone.get() + taken.stream().mapToLong(NodeSlots::keys).sum();
         onAll(taken, source -> parts.add(stream(source, total)));
+    }
+
+    /**
+     * Asks the first node that answers. A node that has given a snapshot is in touch with its cluster, so it knows the
+     * present users. Returns false if none has answered: a fault must not look like a missing permission.
+     */
+    private boolean readSupplements(List<NodeSlots> sources) throws IOException {
+        for (NodeSlots source : sources) {
+            try {
+                for (Supplement each : List.copyOf(unasked)) {
+                    byte[] contents = source.link.call(SnapshotStep.of(each));
+                    unasked.remove(each);
+                    if (contents.length > 0) {
+                        supplements.put(each, contents);
+                    }
+                }
+            } catch (UnavailableException e) {
+                note(e);
+            }
+        }
+        return unasked.isEmpty();
     }
 
     /** Each step ends on all nodes before the next one begins. */

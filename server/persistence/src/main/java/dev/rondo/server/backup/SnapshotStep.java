@@ -1,5 +1,7 @@
 package dev.rondo.server.backup;
 
+import dev.rondo.server.backup.store.Supplement;
+
 /** The steps of {@code RONDO SNAPSHOT}, in their order. Each reply is one bulk string. */
 public enum SnapshotStep {
     /** Returns a {@link BackupSourceStatus}. */
@@ -15,11 +17,23 @@ public enum SnapshotStep {
     CONFIRM,
     /** Ends {@link #HOLD}. */
     RELEASE,
+    /** Returns the users in the format of {@code aclfile}. Empty if the client may not run ACL LIST. */
+    USERS,
+    /** Returns a {@link SettingsFile}. Empty if the client may not run CONFIG GET. */
+    SETTINGS,
     /** Returns eight bytes that count the keys so far, and the next piece of the RDB file. Empty after the end. */
     READ,
     /**
      * Tells the node that there is a backup. The argument is its age in milliseconds. With a schedule, only its backups
      * count.
      */
-    DONE
+    DONE;
+
+    /** The step that returns a supplement. */
+    public static SnapshotStep of(Supplement supplement) {
+        return switch (supplement) {
+            case USERS -> USERS;
+            case SETTINGS -> SETTINGS;
+        };
+    }
 }

@@ -7,6 +7,7 @@ import dev.rondo.server.backup.store.BackupManifest;
 import dev.rondo.server.backup.store.BackupStore;
 import dev.rondo.server.backup.store.Retention;
 import dev.rondo.server.backup.store.StoredBackup;
+import dev.rondo.server.backup.store.Supplement;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.metrics.InfoText;
 import java.io.IOException;
@@ -15,6 +16,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -30,7 +33,7 @@ public final class BackupCommand {
     /** The subcommand and its options. */
     public static CommandSpec spec() {
         CommandSpec spec = withLocation(
-                "Writes the keys and functions of a running cluster or server to a new backup in TARGET.",
+                "Writes the keys, functions, users and settings of a running cluster or server to a new backup.",
                 "TARGET",
                 TARGET);
         spec.addOption(OptionSpec.builder("--name")
@@ -87,7 +90,7 @@ public final class BackupCommand {
             switch (options.commandSpec().name()) {
                 case "list" -> StoredBackup.list(store, err::println).forEach(each -> out.println(describe(each)));
                 case "verify" -> out.println("The backup is intact: " + describe(verify(store, err)));
-                default -> out.println("The backup is complete: " + describe(take(options, store, err)));
+                default -> report(take(options, store, err), out, err);
             }
             return 0;
         } catch (IOException e) {
@@ -110,18 +113,32 @@ public final class BackupCommand {
         }
     }
 
+    private static void report(StoredBackup backup, PrintStream out, PrintStream err) {
+        List<Supplement> lacking = Stream.of(Supplement.values())
+                .filter(each -> !backup.manifest().has(each))
+                .toList();
+        out.println((lacking.isEmpty() ? "The backup is complete: " : "The backup has all keys: ") + describe(backup));
+        for (Supplement each : lacking) {
+            err.println("It has no " + each.noun() + ". They need a user with +" + each.command()
+                    + ", and that command must not be renamed.");
+        }
+    }
+
     private static StoredBackup verify(BackupStore store, PrintStream err) throws IOException {
         List<StoredBackup> all = backupsIn(store);
         StoredBackup newest = all.get(all.size() - 1);
         try (ProgressBar bar = new ProgressBar("Verifying", err)) {
-            newest.read(AllTypes.TYPES, (key, value, expireAtMs) -> {}, bar);
+            newest.verify(AllTypes.TYPES, bar);
         }
         return newest;
     }
 
     private static String describe(StoredBackup backup) {
         BackupManifest manifest = backup.manifest();
+        String supplements = Stream.of(Supplement.values())
+                .map(each -> (manifest.has(each) ? "with " : "without ") + each.noun())
+                .collect(Collectors.joining(", "));
         return backup.location() + "  " + manifest.time() + "  " + manifest.keys() + " keys  "
-                + InfoText.human(manifest.bytes());
+                + InfoText.human(manifest.bytes()) + "  " + supplements;
     }
 }

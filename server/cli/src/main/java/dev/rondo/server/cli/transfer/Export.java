@@ -123,7 +123,7 @@ public final class Export {
                 FileChannel file = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
             StoredBackup backup;
             try (ProgressBar bar = new ProgressBar("Reading", err)) {
-                backup = new Backup(NodeRuntime.system(), links, store, "parts", bar).take(Backup.TIMEOUT);
+                backup = new Backup(NodeRuntime.system(), links, store, "parts", bar).takeKeys(Backup.TIMEOUT);
             }
             RdbFileWriter writer = new RdbFileWriter(file, RdbWriter.VERSION, choice.dialect);
             Merger merger = new Merger(writer, choice);

@@ -6,6 +6,7 @@ import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Worker;
 import dev.rondo.server.backup.RespLink;
+import dev.rondo.server.backup.SettingsFile;
 import dev.rondo.server.backup.SnapshotLink;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.backup.UnavailableException;
@@ -193,6 +194,12 @@ final class SnapshotSession implements SnapshotLink {
             }
             case CONFIRM -> confirm();
             case RELEASE -> release();
+            case USERS -> {
+                return owner.users();
+            }
+            case SETTINGS -> {
+                return SettingsFile.encode(owner.config);
+            }
             case READ -> stream();
             case DONE -> noteBackup(request.argument);
         }

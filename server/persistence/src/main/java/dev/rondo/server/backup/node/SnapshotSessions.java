@@ -1,14 +1,18 @@
 package dev.rondo.server.backup.node;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.SnapshotStep;
 import dev.rondo.server.backup.UnavailableException;
+import dev.rondo.server.backup.store.Supplement;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.command.Arguments;
 import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
+import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
 import dev.rondo.server.config.Config;
@@ -26,6 +30,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Gives each connection that reads a snapshot its {@link SnapshotSession}. Thread-safe. */
@@ -76,6 +81,10 @@ public final class SnapshotSessions {
             call.reply().bulk(new byte[0]); // other backups must not hide a schedule that fails
             return;
         }
+        if (Stream.of(Supplement.values()).anyMatch(each -> SnapshotStep.of(each) == step && !mayRead(call, each))) {
+            call.reply().bulk(new byte[0]);
+            return;
+        }
         Connection connection = Client.of(call).connection();
         sessionOf(call)
                 .submit(step, Ascii.string(argument))
@@ -87,6 +96,18 @@ public final class SnapshotSessions {
                     }
                 }));
         connection.suspend();
+    }
+
+    /** A backup must show nothing that its user could not read otherwise, so a renamed command counts as denied. */
+    private boolean mayRead(Call call, Supplement supplement) {
+        byte[][] request =
+                Stream.of(supplement.command().split("\\|")).map(Ascii::bytes).toArray(byte[][]::new);
+        CommandTable commands = node.get().commands();
+        return isFromSchedule(call)
+                || !commands.renamed().concerns(request)
+                        && node.get()
+                                .access()
+                                .mayRun(Client.of(call), requireNonNull(commands.named(request)), request);
     }
 
     private static boolean isFromSchedule(Call call) {
@@ -169,6 +190,13 @@ public final class SnapshotSessions {
                         .ownership()
                         .lease()
                         .isOver(runtime.nanoTime(), node.get().clock().nowMs());
+    }
+
+    /** The users, as an ACL file has them. They have only the hashes of their passwords. */
+    byte[] users() {
+        return Ascii.bytes(node.get().access().users().all().stream()
+                .map(user -> user + "\n")
+                .collect(Collectors.joining()));
     }
 
     BackupSourceStatus status(boolean withTls) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,7 +21,7 @@ import java.util.regex.Pattern;
  *
  * @param time when the backup began. Each slot is from this moment or a later one
  */
-public record BackupManifest(Instant time, List<Part> parts) {
+public record BackupManifest(Instant time, List<Part> parts, List<SupplementFile> supplements) {
     public static final String FILE = "manifest";
 
     private static final String LABEL = "#rondo-format backup ";
@@ -30,11 +31,20 @@ public record BackupManifest(Instant time, List<Part> parts) {
             Pattern.compile("(?s)(" + LABEL + VERSION + "\ntime (\\S+)\n(.*\n))sha256 (\\w+)\n");
     private static final Pattern PART =
             Pattern.compile("file (part-\\d+\\.rdb) bytes (\\d{1,18}) keys (\\d{1,18}) sha256 (\\w+) slots (\\S+)");
+    private static final Pattern SUPPLEMENT = Pattern.compile("file (\\S+) bytes (\\d{1,9}) sha256 (\\w+)");
 
     /** One RDB file. */
     public record Part(String file, long bytes, long keys, String sha256, BitSet slots) {}
 
+    /** The file of one supplement. */
+    public record SupplementFile(Supplement kind, int bytes, String sha256) {
+        public static SupplementFile of(Supplement kind, byte[] contents) {
+            return new SupplementFile(kind, contents.length, HexFormat.of().formatHex(Sha256.of(contents)));
+        }
+    }
+
     public BackupManifest {
+        supplements = List.copyOf(supplements);
         parts = List.copyOf(parts);
         BitSet missing = SlotRanges.all();
         parts.forEach(part -> missing.andNot(part.slots));
@@ -42,6 +52,14 @@ public record BackupManifest(Instant time, List<Part> parts) {
                 || parts.stream().mapToInt(part -> part.slots.cardinality()).sum() != KeySlot.SLOTS) {
             throw new IllegalArgumentException("not every slot is in exactly one file");
         }
+    }
+
+    public Optional<SupplementFile> find(Supplement kind) {
+        return supplements.stream().filter(each -> each.kind == kind).findAny();
+    }
+
+    public boolean has(Supplement kind) {
+        return find(kind).isPresent();
     }
 
     public long keys() {
@@ -57,6 +75,9 @@ public record BackupManifest(Instant time, List<Part> parts) {
         for (Part part : parts) {
             text.append("file %s bytes %s keys %s sha256 %s slots %s\n"
                     .formatted(part.file, part.bytes, part.keys, part.sha256, SlotRanges.format(part.slots)));
+        }
+        for (SupplementFile each : supplements) {
+            text.append("file %s bytes %s sha256 %s\n".formatted(each.kind.file(), each.bytes, each.sha256));
         }
         return Ascii.bytes(text + "sha256 " + checksum(text.toString()) + "\n");
     }
@@ -82,7 +103,15 @@ public record BackupManifest(Instant time, List<Part> parts) {
             throw new IOException("wrong checksum");
         }
         List<Part> parts = new ArrayList<>();
+        List<SupplementFile> supplements = new ArrayList<>();
         for (String line : whole.group(3).lines().toList()) {
+            Matcher supplement = SUPPLEMENT.matcher(line);
+            if (supplement.matches()) {
+                Supplement kind = Supplement.ofFile(supplement.group(1))
+                        .orElseThrow(() -> new IOException("it names a file that this release does not know"));
+                supplements.add(new SupplementFile(kind, Integer.parseInt(supplement.group(2)), supplement.group(3)));
+                continue;
+            }
             Matcher part = PART.matcher(line);
             if (!part.matches()) {
                 throw new IOException("a line does not describe a file");
@@ -97,7 +126,7 @@ public record BackupManifest(Instant time, List<Part> parts) {
                     part.group(4),
                     SlotRanges.parse(part.group(5))));
         }
-        return new BackupManifest(Instant.parse(whole.group(2)), parts);
+        return new BackupManifest(Instant.parse(whole.group(2)), parts, supplements);
     }
 
     private static String checksum(String text) {

@@ -100,7 +100,7 @@ public final class Retention {
     private static void delete(BackupStore store, String folder) throws IOException {
         store.delete(folder + BackupManifest.FILE);
         for (String file : store.list(folder)) {
-            if (StoredBackup.isBackupFile(file)) {
+            if (StoredBackup.isOwnFile(file)) {
                 store.delete(folder + file);
             }
         }

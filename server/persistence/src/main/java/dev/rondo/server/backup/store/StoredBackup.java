@@ -47,7 +47,7 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
             try {
                 if (name.endsWith("/")
                         && !name.equals(LOST_AND_FOUND)
-                        && store.list(name).stream().anyMatch(StoredBackup::isBackupFile)) {
+                        && store.list(name).stream().anyMatch(StoredBackup::showsBackup)) {
                     all.add(open(store, name));
                 }
             } catch (IOException e) {
@@ -58,13 +58,46 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
         return all;
     }
 
+    /** Whether only a backup has a file with this name. Other folders can have the names of supplements too. */
+    private static boolean showsBackup(String name) {
+        return finishedName(name).matches("part-\\d+\\.rdb|manifest");
+    }
+
     /** Whether a backup has files with this name, finished or not. */
-    static boolean isBackupFile(String name) {
-        return name.matches("(part-\\d+\\.rdb|manifest)(\\.\\d+\\.tmp)?");
+    static boolean isOwnFile(String name) {
+        return showsBackup(name) || Supplement.ofFile(finishedName(name)).isPresent();
+    }
+
+    private static String finishedName(String name) {
+        return name.replaceFirst("\\.\\d+\\.tmp$", "");
     }
 
     public String location() {
         return store.locate(folder);
+    }
+
+    /** Compares all files with the manifest, and decodes every key. */
+    public void verify(RdbValue.Decoder types, Progress progress) throws IOException {
+        for (BackupManifest.SupplementFile each : manifest.supplements()) {
+            read(each.kind());
+        }
+        read(types, (key, value, expireAtMs) -> {}, progress);
+    }
+
+    /** Returns the contents of a supplement. Fails if the backup has none, or if it differs from the manifest. */
+    public byte[] read(Supplement kind) throws IOException {
+        BackupManifest.SupplementFile expected =
+                manifest.find(kind).orElseThrow(() -> new IOException(location() + " has no " + kind.noun()));
+        String path = folder + kind.file();
+        try (InputStream in = store.read(path)) {
+            byte[] contents = in.readNBytes(expected.bytes() + 1);
+            if (!BackupManifest.SupplementFile.of(kind, contents).equals(expected)) {
+                throw new IOException(store.locate(path) + " is damaged: it does not match the manifest");
+            }
+            return contents;
+        } catch (NoSuchFileException e) {
+            throw new IOException(store.locate(path) + " is missing", e);
+        }
     }
 
     /**

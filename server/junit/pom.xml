@@ -155,6 +155,13 @@
                     <exclude>META-INF/versions/**</exclude>
                   </excludes>
                 </filter>
+                <!-- Without this class, Netty does not even try to load a native library. Java 24 warns of that. -->
+                <filter>
+                  <artifact>io.netty:netty-common</artifact>
+                  <excludes>
+                    <exclude>io/netty/util/internal/NativeLibraryUtil.class</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <artifact>org.jgroups:jgroups</artifact>
                   <includes>

@@ -1,5 +1,6 @@
 package dev.rondo.membership.bus;
 
+import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,7 +23,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Util;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A connection of the bus, as JGroups sees it. Only reading blocks. A thread of its own connects, runs the handshake,
@@ -78,7 +78,7 @@ final class BusSocket extends Socket {
     /** Starts the thread. The result completes when the handshake has succeeded or failed. */
     CompletableFuture<Session> start(SocketAddress address, Handshake handshake) {
         remote = (InetSocketAddress) address;
-        session.orTimeout(HANDSHAKE_TIMEOUT_MS, TimeUnit.MILLISECONDS).whenComplete(this::abortIfFailed);
+        abortUnlessDone(session, HANDSHAKE_TIMEOUT_MS);
         factory.opened(this);
         Thread thread = new Thread(() -> run(handshake), "rondo-bus-writer-" + remote);
         thread.setDaemon(true);
@@ -130,13 +130,18 @@ final class BusSocket extends Socket {
 
     private void abortSoon() {
         session.cancel(false);
-        released.orTimeout(LINGER_MS, TimeUnit.MILLISECONDS).whenComplete(this::abortIfFailed);
+        abortUnlessDone(released, LINGER_MS);
     }
 
-    private void abortIfFailed(@Nullable Object unusedResult, @Nullable Throwable failure) {
-        if (failure != null) {
-            abort();
-        }
+    /** The JDK's own timeouts would leave a thread behind in a JVM that embeds the node. */
+    private void abortUnlessDone(CompletableFuture<?> step, int timeoutMs) {
+        NodeRuntime.system()
+                .orTimeout(step, TimeUnit.MILLISECONDS.toNanos(timeoutMs))
+                .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                        abort();
+                    }
+                });
     }
 
     /** Closes the TCP socket at once. Closing the TLS socket would wait for the writer and for the peer. */

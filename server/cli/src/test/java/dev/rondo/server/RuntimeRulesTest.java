@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -73,11 +75,13 @@ class RuntimeRulesTest {
                             "java.lang.Thread.<init>",
                             "java.util.Timer",
                             "java.util.concurrent.(Executors.new|\\w*ThreadPoolExecutor.<init>|ForkJoinPool)",
-                            "java.util.concurrent.CompletableFuture.(orTimeout|completeOnTimeout|delayedExecutor)",
                             "java.util.concurrent.Complet\\w+.\\w+Async\\((?!.*Executor)",
                             "java.util.[\\w.]+.parallel",
                             "io.netty.[\\w.]+(EventLoopGroup|EventExecutor).<init>")
                     .except("BusServerSocket BusSocket ClientTls ControlSender Endpoint SystemSockets TlsAcceptor"),
+            Rule.use(
+                    "the timers of the runtime, because the thread of the JDK's timers never ends",
+                    "java.util.concurrent.CompletableFuture.(orTimeout|completeOnTimeout|delayedExecutor)"),
             Rule.use(
                             "the waits of the runtime",
                             "java.lang.Thread.(sleep|join)",
@@ -118,7 +122,7 @@ class RuntimeRulesTest {
                     "java.util.(Set|Map).copyOf",
                     "java.util.stream.Collectors.toUnmodifiable(Set|Map)"),
             Rule.use("what the constructor gets", "dev.rondo.[\\w.]+\\.(NodeRuntime|Sockets|Platform).system\\(")
-                    .except("BusServerSocket BusSocketFactory Endpoint Platform PortProbe RestartingThreads"
+                    .except("BusServerSocket BusSocket BusSocketFactory Endpoint Platform PortProbe RestartingThreads"
                             + " SeedDiscovery SystemSockets"));
 
     @ArchTest
@@ -172,6 +176,7 @@ class RuntimeRulesTest {
                     clock,
                     new Random(),
                     new Thread(() -> {}),
+                    CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS),
                     Runtime.getRuntime().freeMemory(),
                     Files.createDirectory(Path.of("folder")),
                     new Socket(),

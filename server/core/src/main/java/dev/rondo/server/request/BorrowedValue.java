@@ -106,14 +106,14 @@ public final class BorrowedValue {
     }
 
     /**
-     * Ends this object, and returns its request with a copy. If the heap has no room for that, the request is
-     * {@linkplain RequestDecoder#wasSkipped skipped}.
+     * Ends this object, and puts a copy into its request. If the heap has no room for that, the request is marked as
+     * {@linkplain RequestDecoder#wasSkipped skipped}. Returns the same array, so a pending retry sees either result.
      */
     public byte[][] wholeRequest(byte[][] arguments) {
         try {
             return fill(arguments);
         } catch (OutOfMemoryError e) { // the free heap is not in one piece
-            return RequestDecoder.skipped();
+            return RequestDecoder.markSkipped(arguments, index);
         } finally {
             end();
         }

@@ -88,8 +88,11 @@ public final class RequestDecoder {
         return Arrays.equals(request[0], SKIPPED);
     }
 
-    static byte[][] skipped() {
-        return new byte[][] {SKIPPED};
+    /** Marks a request as {@linkplain #wasSkipped skipped}, empties its missing argument, and returns it. */
+    static byte[][] markSkipped(byte[][] request, int missing) {
+        request[0] = SKIPPED;
+        request[missing] = EMPTY;
+        return request;
     }
 
     /** From now on, the caller calls {@link #takeValue} after each request. Long arguments use chunks of this pool. */
@@ -285,7 +288,7 @@ public final class RequestDecoder {
     }
 
     private byte[][] take() {
-        byte[][] result = isSkipping ? skipped() : arguments;
+        byte[][] result = isSkipping ? new byte[][] {SKIPPED} : arguments;
         isSkipping = false;
         arguments = NO_REQUEST;
         expectedArguments = 0;

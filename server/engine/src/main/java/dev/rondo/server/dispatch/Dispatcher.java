@@ -34,7 +34,6 @@ import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.request.BorrowedValue;
-import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.MemoryBudget;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.Arrays;
@@ -271,11 +270,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             borrowed = BorrowedValue.NONE;
         }
         if (connection.isSuspended()) { // the request comes again, when the buffer has other bytes
-            byte[][] whole = value.wholeRequest(arguments);
-            if (RequestDecoder.wasSkipped(whole)) {
-                connection.giveUpRequest();
-                request(connection, whole, reply);
-            }
+            value.wholeRequest(arguments);
         }
     }
 

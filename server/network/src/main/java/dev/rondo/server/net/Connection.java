@@ -118,6 +118,11 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         return renamed;
     }
 
+    /** Says that another node has translated the requests of this client. Must precede its first request. */
+    public void useRealNames() {
+        renamed = RenamedCommands.NONE;
+    }
+
     /** Describes a client that another node relays; null for all other clients. */
     public @Nullable Origin origin() {
         return origin;
@@ -520,8 +525,8 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     void countIfSuspended(byte[][] request) {
         if (suspended) {
             long bytes = 0;
-            for (byte[] argument : request) { // a borrowed value is null if the heap had no room for a copy
-                bytes += WAITING_ARGUMENT_BYTES + (argument == null ? 0 : argument.length);
+            for (byte[] argument : request) {
+                bytes += WAITING_ARGUMENT_BYTES + argument.length;
             }
             suspendedBytes(bytes > SMALL_REQUEST_BYTES ? bytes : 0);
         }

@@ -147,10 +147,13 @@ public final class RelayService {
             router.refresh();
         }
         Epoch epoch = router.epoch();
-        if (session != null && session.getIsLocal()
-                || router.serves(epoch) && parts().listener().isServing()) {
-            Connection connection = stream.serve(client, session != null && !session.getIsLocal());
+        boolean isForThisNode = session != null && session.getIsLocal(); // a request that the caller has checked
+        if (isForThisNode || router.serves(epoch) && parts().listener().isServing()) {
+            Connection connection = stream.serve(client, session != null);
             if (connection != null) {
+                if (isForThisNode) {
+                    connection.useRealNames();
+                }
                 clientsOf(stream.loop()).served.adopt(connection, epoch, session);
             }
         } else {

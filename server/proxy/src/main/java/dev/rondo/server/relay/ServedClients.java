@@ -143,15 +143,18 @@ final class ServedClients {
     int move(Epoch epoch, Set<Long> redirectTargets, boolean subscribersMayMove) {
         int awaited = 0;
         for (ServedClient each : of(epoch)) {
+            if (!each.stays() || !each.connection.isSocketOpen()) {
+                continue;
+            }
             boolean isSubscriber = each.client.subscriptions().isSubscribed();
             boolean isAwaited = isSubscriber
                     || each.client.tracking().options() != null
                     || redirectTargets.contains(each.client.id());
             boolean delaysAll = isAwaited && each.connection.waitsForClient();
-            if (each.stays() && each.canMove() && !delaysAll && (subscribersMayMove || !isSubscriber)) {
+            if (each.canMove() && !delaysAll && (subscribersMayMove || !isSubscriber)) {
                 move(each, session -> session.setTerm(epoch.ownTerm).setIsAwaited(isAwaited));
                 awaited += isAwaited ? 1 : 0;
-            } else if (each.stays() && each.connection.isServed()) {
+            } else if (each.connection.isServed()) {
                 lost(each.connection, "it can't move");
             }
         }

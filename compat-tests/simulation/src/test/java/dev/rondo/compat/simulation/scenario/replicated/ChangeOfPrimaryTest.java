@@ -171,11 +171,13 @@ class ChangeOfPrimaryTest {
         RespConnection subscriber = sentinel(primary);
         subscriber.command("SUBSCRIBE", "+switch-master");
         group.ask(primary, "PUBLISH", "+switch-master", "forged");
+        RespConnection client = run(group.connect(primary), "CLIENT SETNAME kept");
 
         assertEquals(OK, sentinel(replica).command("SENTINEL", "FAILOVER", "mymaster"));
 
         Reply event = subscriber.read();
         group.awaitWhole();
+        assertEquals(bulk("kept"), client.command("CLIENT", "GETNAME"));
         String message =
                 ("mymaster " + primary.address() + " " + group.primary().address()).replace(':', ' ');
         assertEquals(List.of("message", "+switch-master", message), event.asTexts());

@@ -97,6 +97,35 @@ class RelayedClientsTest {
     }
 
     @Test
+    void aFullPrimaryStillObeysTheSentinelOfAnotherNode() {
+        start(Mode.RAFT, "maxclients 20", "sentinel-port " + SENTINEL_PORT);
+        RespConnection admin = ReplicatedServer.local(group, primary);
+        connect(primary, Machine.PORT, 30);
+        group.sleep(ofMillis(100));
+
+        run(connect(replica, SENTINEL_PORT, 1).get(0), "SENTINEL FAILOVER mymaster");
+
+        group.eventually(() -> admin.command("INFO", "replication").asText().contains("role:slave"));
+    }
+
+    @Test
+    void renamedCommandsReachTheNodeThatTheyAreMeantFor() {
+        start(
+                Mode.RAFT,
+                "rename-command FAILOVER swap",
+                "rename-command SHUTDOWN halt",
+                "sentinel-port " + SENTINEL_PORT);
+        run(connect(replica, SENTINEL_PORT, 1).get(0), "SENTINEL FAILOVER mymaster");
+        group.eventually(() -> group.info(primary, "role").equals("slave"));
+        RespConnection relayed = run(group.connect(primary), "PING");
+
+        assertError("ERR unknown command", relayed.command("SHUTDOWN"));
+        relayed.sendRaw("halt\r\n");
+
+        group.eventually(() -> !primary.isAlive());
+    }
+
+    @Test
     void atItsLocalPortEachNodeIsWhatItIs() {
         start(Mode.RAFT, "local-port " + LOCAL_PORT);
         RespConnection atPrimary = connect(primary, LOCAL_PORT, 1).get(0);

@@ -436,6 +436,28 @@ class SessionMoveTest {
         assertEquals(1, lostSessions());
     }
 
+    @Test
+    void theNewPrimaryDoesNotWaitForACachingClientThatHasGone() {
+        start(Mode.RAFT, "busy-reply-threshold 1000");
+        RespConnection admin = local(group, primary);
+        RespConnection other = run(group.connect(primary), "PING");
+        RespConnection cache = run(group.connect(replica), "HELLO 3", "CLIENT TRACKING ON");
+        group.connect(primary).sendRaw("EVAL \"" + PlantedBugs.ENDLESS_LOOP + "\" 1 other\r\n");
+        group.sleep(ofMillis(100));
+        run(admin, "FAILOVER"); // it waits for the script
+        group.sleep(ofMillis(100));
+        cache.sendRaw("GET key\r\n");
+        group.sleep(ofMillis(100));
+        replica.host().resetConnectionsWith(primary.host());
+        group.sleep(ofSeconds(1));
+
+        group.eventually(() -> admin.command("SCRIPT", "KILL").equals(OK));
+
+        other.timeoutMs(500);
+        run(other, "INCR count");
+        assertNotEquals(primary, group.primary());
+    }
+
     // ---- switches that fail ----
 
     @Test

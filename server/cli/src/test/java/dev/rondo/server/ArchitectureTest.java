@@ -120,7 +120,7 @@ class ArchitectureTest {
             .and()
             .areTopLevelClasses()
             .should()
-            .haveNameMatching(".*\\.(RondoServer|RondoServerBuilder|LocalCluster|package-info)");
+            .haveNameMatching(".*\\.(RondoServer|RondoServerBuilder|LocalCluster|TestClock|package-info)");
 
     @ArchTest
     static final ArchRule thePlannerKnowsNoNetwork = noClasses()

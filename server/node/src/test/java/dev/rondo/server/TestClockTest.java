@@ -50,9 +50,9 @@ class TestClockTest {
             rondo.clock().advance(HOUR);
 
             assertEquals(3L, client.call("DBSIZE"), "without a look at the expired key");
-            assertEquals(
-                    Set.of("{a}short", "{a}hash"),
-                    Set.of(((List<?>) events.read()).get(3), ((List<?>) events.read()).get(3)));
+            List<?> firstEvent = (List<?>) events.read();
+            List<?> secondEvent = (List<?>) events.read();
+            assertEquals(Set.of("{a}short", "{a}hash"), Set.of(firstEvent.get(3), secondEvent.get(3)));
             assertEquals(List.of("long"), client.call("HKEYS", "{a}hash"));
             assertEquals(3600, (double) (long) client.call("TTL", "{a}long"), 60);
             assertTrue(claimer.read().toString().contains("1-1"));

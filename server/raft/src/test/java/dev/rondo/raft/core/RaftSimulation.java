@@ -85,8 +85,8 @@ final class RaftSimulation {
     }
 
     /**
-     * After {@link #run}, the leader's large messages are lost for good. Another member must take over. This is the only
-     * fault: a voter that still recovers from its restart would need the vote of that leader.
+     * After {@link #run}, the leader's large messages are lost for good. Another member must take over. This is the
+     * only fault: a voter that still recovers from its restart would need the vote of that leader.
      */
     void narrowTheLeadersLinks() {
         await(MAX_RECOVERY, () -> leader() != null && !isAnyVoterRecovering(Objects.requireNonNull(leader())));

@@ -13,13 +13,15 @@ import java.util.stream.Stream;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
 
 /**
  * Gives a target the users of a backup, after all else. It deletes no user. For one thread.
  *
  * <p>A connection stays logged in when its password changes, but new permissions apply at once. So all changes use one
- * connection, and the user of that connection comes last. "default" comes just before it, so that a failure leaves the
- * usual login as it was.
+ * connection, and the user of that connection comes last. "default" comes just before it, so that the refusal of another
+ * user leaves the usual login as it was. A change can apply although it fails, for instance while a member is away. So
+ * a failure names all users that were sent.
  */
 final class UsersRestore implements RestoreStep {
     private static final String INVALID_RULE = "only-a-check";
@@ -47,6 +49,15 @@ final class UsersRestore implements RestoreStep {
             return isDefault() && rules.contains("on") && rules.contains("nopass");
         }
 
+        /** Whether clients need no login, and may do everything. Knows only the plain form of these rules. */
+        boolean opensEverything() {
+            return opensServer()
+                    && rules.stream()
+                            .filter(rule -> !rule.endsWith("sanitize-payload"))
+                            .toList()
+                            .equals(List.of("on", "nopass", "~*", "&*", "+@all"));
+        }
+
         String shownName() {
             return Ascii.quoted(Ascii.bytes(name));
         }
@@ -63,7 +74,7 @@ final class UsersRestore implements RestoreStep {
         users.sort(Comparator.comparing((Line user) -> user.name.equals(self)).thenComparing(Line::isDefault));
         Set<String> saved = users.stream().map(Line::name).collect(Collectors.toSet());
 
-        if (present.stream().noneMatch(Line::opensServer) && users.removeIf(Line::opensServer)) {
+        if (present.stream().noneMatch(Line::opensEverything) && users.removeIf(Line::opensServer)) {
             notes.add("  \"default\" stays as it is: in the backup, it needs no password.");
         }
         for (Line user : users) {
@@ -83,18 +94,22 @@ final class UsersRestore implements RestoreStep {
             set(target, user, INVALID_RULE);
         } catch (JedisDataException e) {
             if (!String.valueOf(e.getMessage()).contains("'" + INVALID_RULE + "'")) {
-                throw failure(user, e);
+                throw new IOException(reason(user, e), e);
             }
         }
     }
 
     @Override
     public void afterKeys(Jedis target) throws IOException {
+        List<String> sent = new ArrayList<>();
         for (Line user : users) {
+            sent.add(user.shownName());
             try {
                 set(target, user);
-            } catch (JedisDataException e) {
-                throw failure(user, e);
+            } catch (JedisException e) {
+                String warning = "The passwords and permissions of the backup may already apply to "
+                        + String.join(", ", sent) + ".";
+                throw new IOException(reason(user, e) + System.lineSeparator() + warning, e);
             }
         }
     }
@@ -107,8 +122,8 @@ final class UsersRestore implements RestoreStep {
         target.sendCommand(Protocol.Command.ACL, arguments);
     }
 
-    private static IOException failure(Line user, JedisDataException cause) {
-        return new IOException("the user " + user.shownName() + ": " + cause.getMessage(), cause);
+    private static String reason(Line user, JedisException failure) {
+        return "the user " + user.shownName() + ": " + Remote.reason(failure);
     }
 
     @Override

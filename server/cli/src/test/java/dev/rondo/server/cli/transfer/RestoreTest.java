@@ -257,6 +257,51 @@ class RestoreTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"-@all +ping", "~* &* +@all -flushall", "~public:* &* +@all"})
+    void aRestoreGivesClientsWithoutALoginNoMorePermissions(String permissions) throws Exception {
+        try (LocalCluster source = Form.SINGLE.start();
+                LocalCluster target =
+                        Form.SINGLE.start("user default on nopass " + permissions, "user admin on >strong ~* +@all");
+                Jedis admin = client(target)) {
+            admin.auth("admin", "strong");
+            List<String> users = admin.aclList();
+            backUp(source, "");
+
+            Result result = restore(target, "--with-users --user admin --password strong")
+                    .succeeds();
+
+            assertEquals(users, admin.aclList());
+            result.says("\"default\" stays as it is");
+        }
+    }
+
+    @Test
+    void anUnrestrictedDefaultGetsTheRestrictionsOfTheBackup() throws Exception {
+        try (LocalCluster source = Form.SINGLE.start("user default on nopass ~* &* +@all -flushall");
+                LocalCluster target = Form.SINGLE.start();
+                Jedis client = client(target)) {
+            backUp(source, "");
+            restore(target, "--with-users").succeeds();
+            assertThrows(JedisAccessControlException.class, client::flushAll);
+        }
+    }
+
+    @Test
+    void aFailedRestoreNamesTheUsersWhosePasswordsMayHaveChanged() throws Exception {
+        try (LocalCluster source = Form.SINGLE.start("requirepass old", "user alice on >secret");
+                LocalCluster target = Form.REPLICATED.start("requirepass new")) {
+            backUp(source, "--password old");
+            target.replicas().get(0).close();
+
+            Result result = restore(target, "--with-users --password new");
+
+            assertEquals(1, result.exitCode, result.output);
+            result.says("UNCONFIRMED", "of the backup may already apply to \"alice\", \"default\".");
+            client(target, "old").close();
+        }
+    }
+
     @Test
     void namesAndRulesKeepTheirBytes() throws Exception {
         try (LocalCluster source = Form.SINGLE.start();

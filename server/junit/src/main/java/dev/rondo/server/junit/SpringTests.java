@@ -7,6 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.BeanDefinitionRegistryPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.MapPropertySource;
@@ -33,8 +36,24 @@ final class SpringTests implements ContextCustomizerFactory {
 
     /** Part of the key in Spring's cache of contexts. */
     private record Customizer(ClusterSpec spec) implements ContextCustomizer {
+        /**
+         * Starts the cluster only in the refresh, because Spring destroys no beans of a context that fails earlier. The
+         * post-processor runs before Spring evaluates the conditions of auto-configurations.
+         */
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration unused) {
+            context.addBeanFactoryPostProcessor(new BeanDefinitionRegistryPostProcessor() {
+                @Override
+                public void postProcessBeanDefinitionRegistry(BeanDefinitionRegistry registry) {
+                    startIn(context);
+                }
+
+                @Override
+                public void postProcessBeanFactory(ConfigurableListableBeanFactory beans) {} // abstract before 6.1
+            });
+        }
+
+        private void startIn(ConfigurableApplicationContext context) {
             LocalCluster cluster = spec.start();
             DefaultListableBeanFactory beans = (DefaultListableBeanFactory) context.getBeanFactory();
             beans.registerDisposableBean(BEAN, cluster::close); // the first to be registered is destroyed last

@@ -14,10 +14,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactories;
+import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import redis.clients.jedis.Jedis;
 
@@ -148,5 +156,57 @@ class SpringTestsTest {
     void anApplicationThatDoesNotStartLeavesNoServer() {
         assertEquals(1, Runs.inOrder(Failing.class).size());
         assertEquals(List.of(), SEEN.get(0).nodes());
+    }
+
+    /** Fails after Rondo's customizer and before the refresh, as an initializer can with Spring Boot. */
+    static class BrokenCustomizer implements ContextCustomizerFactory {
+        @Override
+        public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> unused) {
+            return (context, configuration) -> {
+                SEEN.addAll(context.getBeanFactory()
+                        .getBeansOfType(LocalCluster.class)
+                        .values());
+                throw new IllegalStateException("as the test wants");
+            };
+        }
+    }
+
+    @SpringJUnitConfig(Empty.class)
+    @ContextCustomizerFactories(BrokenCustomizer.class)
+    @RondoTest
+    static class FailingEarly {
+        @Test
+        void neverRuns() {}
+    }
+
+    @Test
+    void aContextThatFailsBeforeItsRefreshLeavesNoServer() {
+        assertEquals(1, Runs.inOrder(FailingEarly.class).size());
+        SEEN.forEach(rondo -> assertEquals(List.of(), rondo.nodes()));
+    }
+
+    /** Has conditions like those of an auto-configuration. */
+    @Configuration
+    @ConditionalOnBean(RedisConnectionDetails.class)
+    @ConditionalOnProperty("spring.data.redis.port")
+    static class Conditional {}
+
+    @SpringJUnitConfig(Importing.class)
+    @RondoTest
+    @DirtiesContext
+    static class WithConditions {
+        @Test
+        void theyAreMet(ApplicationContext context) {
+            assertEquals(1, context.getBeansOfType(Conditional.class).size());
+        }
+    }
+
+    @Configuration
+    @Import(Conditional.class)
+    static class Importing {}
+
+    @Test
+    void conditionsSeeTheBeansAndPropertiesOfTheServer() {
+        assertEquals(List.of(), Runs.inOrder(WithConditions.class));
     }
 }

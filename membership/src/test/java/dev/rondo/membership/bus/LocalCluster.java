@@ -57,7 +57,7 @@ final class LocalCluster implements AutoCloseable {
     final class FakeServer implements ClusterListener {
         final SimulatedCluster.Node node;
         final Queue<String> refusals = new ConcurrentLinkedQueue<>();
-        final AtomicInteger doubtsEnded = new AtomicInteger();
+        final AtomicInteger confirmations = new AtomicInteger();
         /** So many of the next calls fail, before they have done anything. */
         final AtomicInteger failuresToCome = new AtomicInteger();
 
@@ -140,7 +140,7 @@ final class LocalCluster implements AutoCloseable {
 
         @Override
         public void membershipConfirmed(long trueAtNs) {
-            doubtsEnded.incrementAndGet();
+            confirmations.incrementAndGet();
         }
     }
 

@@ -30,7 +30,7 @@ class MembershipStatusTest {
         return membershipStatus.step(OTHERS, epoch, nowNs);
     }
 
-    private void doubt() {
+    private void beginCheck() {
         membershipStatus.beginCheck(OTHERS, EPOCH, nowNs);
     }
 
@@ -46,7 +46,7 @@ class MembershipStatusTest {
 
     @Test
     void allOthersAreAskedAndAgainUntilTheyAnswer() {
-        doubt();
+        beginCheck();
         assertEquals(Set.copyOf(OTHERS), step(EPOCH).ask());
         assertEquals(Set.of(), step(EPOCH).ask(), "not twice at once");
         nowNs += 150 * MS;
@@ -55,7 +55,7 @@ class MembershipStatusTest {
 
     @Test
     void theArbitersWordIsEnough() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         answered(ARBITER, true, EPOCH);
         long askedNs = nowNs;
@@ -68,7 +68,7 @@ class MembershipStatusTest {
 
     @Test
     void theOthersWordCountsOnceTheArbiterHasBeenSilentForLong() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         answered(SECOND, true, EPOCH);
         answered(THIRD, true, EPOCH);
@@ -80,7 +80,7 @@ class MembershipStatusTest {
 
     @Test
     void aMinorityConfirmsNothing() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         answered(SECOND, true, EPOCH);
         nowNs += 400 * MS;
@@ -89,7 +89,7 @@ class MembershipStatusTest {
 
     @Test
     void whoStandsStillAgainTakesNobodyForSilentMeanwhile() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         nowNs += 2 * ALONE_NS;
         membershipStatus.stoodStill(2 * ALONE_NS);
@@ -100,7 +100,7 @@ class MembershipStatusTest {
 
     @Test
     void aConfirmationWithANewerTableWaitsForThatTable() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         answered(ARBITER, true, EPOCH + 1);
         assertFalse(step(EPOCH).decided());
@@ -109,7 +109,7 @@ class MembershipStatusTest {
 
     @Test
     void aNewerTableMadeWithoutThisNodeReplacesIt() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         answered(SECOND, false, EPOCH + 1);
         assertFalse(step(EPOCH).decided(), "the table is still to be applied");
@@ -119,7 +119,7 @@ class MembershipStatusTest {
 
     @Test
     void exclusionWithoutANewTableIsWaitedFor() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         answered(ARBITER, false, EPOCH);
         answered(SECOND, true, EPOCH);
@@ -156,7 +156,7 @@ class MembershipStatusTest {
 
     @Test
     void whoHearsNobodyGoesOnAloneAfterFailureDetection() {
-        doubt();
+        beginCheck();
         nowNs += ALONE_NS - MS;
         assertFalse(step(EPOCH).decided());
         nowNs += MS;
@@ -166,7 +166,7 @@ class MembershipStatusTest {
 
     @Test
     void answersToEarlierQuestionsDoNotCount() {
-        doubt();
+        beginCheck();
         membershipStatus.answered(ARBITER, true, EPOCH, nowNs - MS, nowNs);
         assertFalse(step(EPOCH).decided());
     }
@@ -179,7 +179,7 @@ class MembershipStatusTest {
 
     @Test
     void whomNobodyHearsBelievesTheWordOfThoseWhoWentOnWithoutIt() {
-        doubt();
+        beginCheck();
         membershipStatus.excluded(ARBITER, EPOCH + 1, nowNs);
         assertFalse(step(EPOCH).decided(), "answers come first");
         nowNs += 600 * MS;
@@ -196,7 +196,7 @@ class MembershipStatusTest {
 
     @Test
     void theWordThatThisNodeIsOutIsWaitedWithForTheTable() {
-        doubt();
+        beginCheck();
         for (long ns = 0; ns < 3 * ALONE_NS; ns += 500 * MS) {
             membershipStatus.excluded(ARBITER, 0, nowNs);
             assertFalse(step(EPOCH).decided(), "the table is being made");
@@ -208,7 +208,7 @@ class MembershipStatusTest {
 
     @Test
     void theWordOfADeafNodeCountsForLessThanTheAnswerOfAnother() {
-        doubt();
+        beginCheck();
         step(EPOCH);
         membershipStatus.excluded(ARBITER, EPOCH + 1, nowNs);
         answered(SECOND, true, EPOCH);
@@ -220,7 +220,7 @@ class MembershipStatusTest {
 
     @Test
     void whoSaysForEverThatATableIsBeingMadeIsNotListenedToForEver() {
-        doubt();
+        beginCheck();
         for (long ns = 0; ns < 5 * ALONE_NS; ns += 500 * MS) {
             membershipStatus.excluded(ARBITER, 0, nowNs);
             if (step(EPOCH).decision() == MembershipStatus.Decision.ALONE) {
@@ -233,7 +233,7 @@ class MembershipStatusTest {
 
     @Test
     void theWordOfAnotherSideOfASplitCountsForNothing() {
-        doubt();
+        beginCheck();
         assertFalse(membershipStatus.excluded(identity(9), EPOCH + 1, nowNs));
         nowNs += 600 * MS;
         assertFalse(step(EPOCH).decided());
@@ -241,7 +241,7 @@ class MembershipStatusTest {
 
     @Test
     void aWordOlderThanWhatThisNodeActsByReplacesNobody() {
-        doubt();
+        beginCheck();
         membershipStatus.excluded(ARBITER, EPOCH, nowNs);
         nowNs += ALONE_NS - MS;
         assertFalse(step(EPOCH).decided());

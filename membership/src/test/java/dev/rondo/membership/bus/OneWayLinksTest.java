@@ -40,7 +40,7 @@ class OneWayLinksTest {
             rest.forEach(s -> unheard.cluster().breakLink(s.node.member, LinkCut.OUTGOING));
 
             cluster.reaches(() -> cluster.isSettled(rest, 1));
-            cluster.reaches(() -> unheard.doubtsEnded.get() > 0);
+            cluster.reaches(() -> unheard.confirmations.get() > 0);
             assertEquals(0, unheard.node.primary.cardinality());
             cluster.reaches(() -> unheard.table().epoch() == rest.get(0).table().epoch());
             assertNull(unheard.table().member(unheard.id()), "it makes no table of its own");
@@ -48,7 +48,7 @@ class OneWayLinksTest {
             rest.forEach(s -> assertTrue(unheard.cluster().healLink(s.id())));
             cluster.reaches(() -> cluster.isSettled(servers, 1));
             cluster.checkOnePrimaryPerSlot(servers);
-            unheard.doubtsEnded.set(0);
+            unheard.confirmations.set(0);
         }
     }
 
@@ -60,7 +60,7 @@ class OneWayLinksTest {
         FakeServer alone = servers.get(2);
         List<FakeServer> rest = servers.subList(0, 2);
         rest.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.OUTGOING));
-        cluster.reaches(() -> alone.doubtsEnded.get() > 0 && alone.node.primary.isEmpty());
+        cluster.reaches(() -> alone.confirmations.get() > 0 && alone.node.primary.isEmpty());
 
         rest.forEach(s -> alone.cluster().breakLink(s.node.member, LinkCut.BOTH));
         cluster.reaches(() -> alone.table().members().equals(List.of(alone.node.member)));

@@ -19,6 +19,7 @@ import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.conditions.ArchConditions;
+import dev.rondo.server.config.Form;
 import dev.rondo.server.keyspace.Entry;
 import dev.rondo.server.types.BuiltIns;
 import java.nio.ByteBuffer;
@@ -121,6 +122,15 @@ class ArchitectureTest {
             .areTopLevelClasses()
             .should()
             .haveNameMatching(".*\\.(RondoServer|RondoServerBuilder|LocalCluster|TestClock|package-info)");
+
+    @ArchTest
+    static final ArchRule onlyTheAssemblyAsksForTheForm = noClasses()
+            .that()
+            .resideOutsideOfPackages(
+                    "dev.rondo.server.bootstrap..", "dev.rondo.server.cli..", "dev.rondo.server.config")
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(Form.class);
 
     @ArchTest
     static final ArchRule thePlannerKnowsNoNetwork = noClasses()

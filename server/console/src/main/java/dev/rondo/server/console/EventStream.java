@@ -9,7 +9,6 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
@@ -61,7 +60,7 @@ final class EventStream implements NodePoller.Events {
                         TimeUnit.MILLISECONDS);
         page.closeFuture().addListener(closed -> end());
         send("user", login == null ? "" : Base64.getEncoder().encodeToString(login.user()));
-        send("form", nodes.form().name().toLowerCase(Locale.ROOT));
+        send("form", nodes.form());
     }
 
     private void tick() {
@@ -89,7 +88,7 @@ final class EventStream implements NodePoller.Events {
                 watches.put(
                         node.name(),
                         new NodePoller(
-                                page.eventLoop(), node, nodes.form(), () -> logins.handshake(login, node), this));
+                                page.eventLoop(), node, nodes.topics(), () -> logins.handshake(login, node), this));
             }
         }
         watches.values().removeIf(watch -> {

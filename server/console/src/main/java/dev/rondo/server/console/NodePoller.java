@@ -1,6 +1,5 @@
 package dev.rondo.server.console;
 
-import dev.rondo.server.config.Form;
 import dev.rondo.server.net.Upstream;
 import dev.rondo.server.resp.Ascii;
 import io.netty.channel.EventLoop;
@@ -13,8 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,16 +37,16 @@ final class NodePoller implements Upstream.Events {
     /** After so many rounds without a reply, the node counts as silent, and gets a new connection. */
     private static final int MAX_SILENT_ROUNDS = 15;
 
-    private static final String SLOT_STATS = "slot-stats";
+    private static final String SLOT_STATS = Topic.SLOT_STATS.nameInPage();
     /** Replaces the request for the largest slots while the node measures the load of slots. */
-    private static final byte[][] SLOTS_BY_LOAD = words("CLUSTER SLOT-STATS ORDERBY CPU-USEC LIMIT 8");
+    private static final byte[][] SLOTS_BY_LOAD = Topic.words("CLUSTER SLOT-STATS ORDERBY CPU-USEC LIMIT 8");
 
     private final EventLoop loop;
     private final NodeAddress node;
     private final Supplier<Logins.Handshake> login;
     private final Events events;
     /** What is asked in each round, in this order. */
-    private final Map<String, byte[][]> requests;
+    private final Map<String, byte[][]> requests = new LinkedHashMap<>();
     /** The topics of the replies that are still to come. */
     private final Deque<String> awaited = new ArrayDeque<>();
     /** The latest reply of each topic. */
@@ -62,42 +61,15 @@ final class NodePoller implements Upstream.Events {
     private boolean isEnded;
 
     /** {@code login} is asked for each new connection. */
-    NodePoller(EventLoop loop, NodeAddress node, Form form, Supplier<Logins.Handshake> login, Events events) {
+    NodePoller(EventLoop loop, NodeAddress node, Set<Topic> topics, Supplier<Logins.Handshake> login, Events events) {
         this.loop = loop;
         this.node = node;
         this.login = login;
         this.events = events;
-        this.requests = requestsOf(form, node.isOwn());
-    }
-
-    /**
-     * The requests that this form can answer, by topic. Only the console's own node is asked about the whole cluster,
-     * because all nodes would give the same replies.
-     */
-    private static Map<String, byte[][]> requestsOf(Form form, boolean isOwn) {
-        Map<String, byte[][]> requests = new LinkedHashMap<>();
-        requests.put("info", words("INFO server clients memory stats keyspace raft"));
-        requests.put("latency", words("LATENCY HISTOGRAM"));
-        if (form == Form.SINGLE) {
-            return requests;
-        }
-        requests.put("links", words("RONDO LINKS"));
-        if (form == Form.SHARDED) {
-            requests.put(SLOT_STATS, words("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 8"));
-        }
-        if (isOwn) {
-            requests.put("nodes", words("RONDO NODES"));
-            if (form == Form.SHARDED) {
-                requests.put("slots", words("RONDO SLOTS"));
-                requests.put("cluster-slots", words("CLUSTER SLOTS")); // for users who may not run RONDO
-            }
-            requests.put("check", words("RONDO CHECK")); // last, because it waits for the other nodes
-        }
-        return requests;
-    }
-
-    private static byte[][] words(String request) {
-        return Stream.of(request.split(" ")).map(Ascii::bytes).toArray(byte[][]::new);
+        topics.stream()
+                .filter(topic -> node.isOwn() || !topic.isAboutCluster())
+                .sorted()
+                .forEach(topic -> requests.put(topic.nameInPage(), topic.request()));
     }
 
     NodeAddress node() {

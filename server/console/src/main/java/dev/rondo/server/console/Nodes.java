@@ -1,12 +1,15 @@
 package dev.rondo.server.console;
 
-import dev.rondo.server.config.Form;
 import java.util.List;
+import java.util.Set;
 
 /** The nodes that the console can talk to. Called on the console's event loop; never waits. */
 public interface Nodes {
-    /** The form that the nodes have together. It decides what the console asks them, and what the page shows. */
-    Form form();
+    /** The form that the nodes have together, for the page: "single", "replicated" or "sharded". */
+    String form();
+
+    /** What these nodes can answer. */
+    Set<Topic> topics();
 
     /** The members of the cluster, and former ones that are not lost. The first one is the node of the console. */
     List<NodeAddress> all();

@@ -4,14 +4,17 @@ import dev.rondo.membership.Member;
 import dev.rondo.server.bootstrap.directives.ConfiguredTls;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
+import dev.rondo.server.console.Topic;
 import dev.rondo.server.net.Endpoint;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,8 +49,17 @@ final class ConsoleNodes implements Nodes {
     }
 
     @Override
-    public Form form() {
-        return config.form();
+    public String form() {
+        return config.form().name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public Set<Topic> topics() {
+        return switch (config.form()) {
+            case SINGLE -> EnumSet.of(Topic.INFO, Topic.LATENCY);
+            case REPLICATED -> EnumSet.of(Topic.INFO, Topic.LATENCY, Topic.LINKS, Topic.NODES, Topic.CHECK);
+            case SHARDED -> EnumSet.allOf(Topic.class);
+        };
     }
 
     @Override

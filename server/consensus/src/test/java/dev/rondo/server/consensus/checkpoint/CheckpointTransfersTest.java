@@ -45,7 +45,7 @@ class CheckpointTransfersTest {
     Path parent;
 
     private long nowNs = -TimeUnit.SECONDS.toNanos(5);
-    private final List<Packet> lane = new ArrayList<>();
+    private final List<Packet> inFlight = new ArrayList<>();
     private final Map<NodeId, CheckpointTransfers> nodes = new HashMap<>();
     private final Map<MemberId, CheckpointFolder> folders = new HashMap<>();
     private Executor files = Runnable::run;
@@ -61,7 +61,7 @@ class CheckpointTransfersTest {
         for (MemberId member : List.of(LEADER, OTHER, RECEIVER)) {
             CheckpointFolder folder = new CheckpointFolder(parent.resolve(member.toString()));
             folders.put(member, folder);
-            PeerSender sending = (to, kind, body) -> lane.add(new Packet(id(member), to, kind, body));
+            PeerSender sending = (to, kind, body) -> inFlight.add(new Packet(id(member), to, kind, body));
             nodes.put(
                     id(member),
                     new CheckpointTransfers(
@@ -100,11 +100,11 @@ class CheckpointTransfersTest {
     }
 
     private void deliverNext() {
-        deliver(lane.remove(0));
+        deliver(inFlight.remove(0));
     }
 
     private void deliverAll() {
-        while (!lane.isEmpty()) {
+        while (!inFlight.isEmpty()) {
             deliverNext();
         }
     }
@@ -135,13 +135,13 @@ class CheckpointTransfersTest {
             byte[] content = offer(LEADER, 10 + seed, LARGE);
             CompletableFuture<Snapshot> copy = fetch(LEADER, 10 + seed);
             while (!copy.isDone()) {
-                if (lane.isEmpty() || random.nextInt(4) == 0) {
+                if (inFlight.isEmpty() || random.nextInt(4) == 0) {
                     tick();
                     continue;
                 }
-                Packet packet = lane.get(random.nextInt(lane.size()));
+                Packet packet = inFlight.get(random.nextInt(inFlight.size()));
                 if (random.nextInt(4) > 0) {
-                    lane.remove(packet);
+                    inFlight.remove(packet);
                 }
                 if (random.nextInt(4) > 0) {
                     deliver(packet);
@@ -183,14 +183,14 @@ class CheckpointTransfersTest {
             assertFalse(copy.isDone());
             tick();
         }
-        assertTrue(lane.size() > 10, "it was asked several times");
+        assertTrue(inFlight.size() > 10, "it was asked several times");
         tick();
         assertFails("the leader does not answer", copy);
-        lane.clear();
+        inFlight.clear();
         for (int i = 0; i < 10; i++) {
             tick();
         }
-        assertEquals(List.of(), lane);
+        assertEquals(List.of(), inFlight);
     }
 
     @Test
@@ -201,8 +201,8 @@ class CheckpointTransfersTest {
             for (int i = 0; i < 80; i++) {
                 tick();
             }
-            Packet next = lane.get(0);
-            lane.clear();
+            Packet next = inFlight.get(0);
+            inFlight.clear();
             deliver(next);
             deliverNext(); // one part
         }
@@ -282,12 +282,12 @@ class CheckpointTransfersTest {
         byte[] content = offer(LEADER, 10, SMALL);
         CompletableFuture<Snapshot> copy = fetch(LEADER, 10);
         deliverNext();
-        Packet part = lane.get(0);
+        Packet part = inFlight.get(0);
         for (int length = 0; length < 40; length++) {
             receiver.received(part.from, Arrays.copyOf(part.body, length));
         }
         assertFalse(copy.isDone());
-        assertEquals(List.of(part), lane);
+        assertEquals(List.of(part), inFlight);
         deliverAll();
         assertArrived(copy, 10, content);
     }
@@ -300,7 +300,7 @@ class CheckpointTransfersTest {
         CompletableFuture<Snapshot> copy = fetch(LEADER, 10);
         for (int i = 0; i < 3; i++) { // the request, the part, and its receipt
             assertFalse(copy.isDone());
-            assertEquals(List.of(), lane);
+            assertEquals(List.of(), inFlight);
             waiting.remove(0).run();
             deliverAll();
         }

@@ -12,12 +12,15 @@ import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +145,43 @@ class PlannedSwitchIT {
                 assertEquals(
                         List.of(Reply.integer(1)), each.inMulti.command("EXEC").asList());
                 assertEquals("job", each.blocked.read().asTexts().get(1));
+            }
+        }
+    }
+
+    /** Returns the next cursor. */
+    private static String scanOnce(RespConnection client, String request, String cursor, Set<String> found) {
+        List<Reply> halves =
+                client.command(request.replace("CURSOR", cursor).split(" ", -1)).asList();
+        found.addAll(halves.get(1).asTexts());
+        return halves.get(0).asText();
+    }
+
+    /** It needs real processes, because each one orders its hash tables in its own way. */
+    @Test
+    void scansMissNothingAcrossASwitch() {
+        try (RondoGroup group = RondoGroup.start(3)) {
+            RespConnection client = connect(group.replicas().get(0));
+            Set<String> names =
+                    IntStream.range(0, 1000).mapToObj(i -> "{a}" + i).collect(Collectors.toSet());
+            for (String name : names) {
+                client.command("SET", name, "1");
+                client.command("SADD", "set", name);
+                client.command("HSET", "hash", name, "long".repeat(20));
+                client.command("ZADD", "zset", "1", name);
+            }
+            for (String scan : List.of("SCAN", "SSCAN set", "HSCAN hash", "ZSCAN zset")) {
+                String request = scan + " CURSOR COUNT 400";
+                Set<String> found = new HashSet<>();
+                String cursor = scanOnce(client, request, "0", found);
+                assertFalse(found.containsAll(names), scan);
+
+                group.failOver();
+
+                while (!cursor.equals("0")) {
+                    cursor = scanOnce(client, request, cursor, found);
+                }
+                assertTrue(found.containsAll(names), scan);
             }
         }
     }

@@ -64,7 +64,7 @@ public final class KeyScan {
     private static @Nullable ScanCursor scan(
             Call call, ScanCursor from, int lastSlot, Scan scan, Consumer<Entry> visitor, List<byte[]> expired) {
         int index = from.slot();
-        long position = from.position();
+        long position = from.withinSlot().position();
         while (true) {
             Slot slot = position == 0
                     ? next(call.database(), index, from.isGuided())

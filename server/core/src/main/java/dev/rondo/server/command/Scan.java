@@ -85,9 +85,10 @@ public final class Scan {
         found.forEach(reply::bulk);
     }
 
-    /** Scans one collection and replies. */
+    /** Scans one collection from the cursor of a request, and replies. */
     public void answer(ReplyWriter reply, long cursor, Step step) {
-        answer(reply, walk(cursor, step, Long.MAX_VALUE));
+        TableCursor from = TableCursor.of(cursor);
+        answer(reply, from.at(walk(from.position(), step, Long.MAX_VALUE)).number());
     }
 
     /** Replies to the scan of a missing key. */

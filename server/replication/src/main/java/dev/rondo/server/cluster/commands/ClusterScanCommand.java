@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 final class ClusterScanCommand {
     private static final String START_AND_END = "0";
-    private static final Pattern CURSOR = Pattern.compile("0-\\{\\w{1,8}}-(\\d{1,14})");
+    private static final Pattern CURSOR = Pattern.compile("0-\\{\\w{1,8}}-(\\d{1,15})");
     private static final int ANY = -1;
 
     /** For each slot, a number that has this slot as a hash tag. Computed by the first CLUSTERSCAN. */
@@ -95,7 +95,9 @@ final class ClusterScanCommand {
         }
         ScanCursor from = ScanCursor.guidedAt(slot, Long.parseLong(parts.group(1)));
         ScanCursor next = KeyScan.run(call, scan, options.type(), from, onlySlot == ANY ? KeySlot.SLOTS - 1 : slot);
-        return next == null ? START_AND_END : cursor(next.slot(), next.withinSlot());
+        return next == null
+                ? START_AND_END
+                : cursor(next.slot(), next.withinSlot().number());
     }
 
     private static String cursor(int slot, long withinSlot) {

@@ -123,7 +123,7 @@ final class ScanCommands {
         if (call.isCluster() && caller != null && caller.isAtReplicaPort()) {
             throw new CommandException(NOT_AT_REPLICA_PORT);
         }
-        ScanCursor from = ScanCursor.of(ScanOptions.cursor(call.argument(1)), call.isCluster());
+        ScanCursor from = ScanCursor.of(ScanOptions.cursor(call.argument(1)));
         ScanOptions options = ScanOptions.ofScan(call.arguments());
         Scan scan = new Scan(options);
         ScanCursor next = KeyScan.run(call, scan, options.type(), from, KeySlot.SLOTS - 1);

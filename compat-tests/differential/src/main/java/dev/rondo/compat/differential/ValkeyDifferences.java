@@ -77,6 +77,13 @@ final class ValkeyDifferences {
                     (command, model, candidate) -> command.name().equals("BITCOUNT")
                             && errors("ERR syntax error", "ERR value is not an integer.*")
                                     .to(command, model, candidate)),
+            new Known(
+                    "A `big_number` that a script returns ends at a zero byte.",
+                    (command, model, candidate) -> command.has("(?s).*big_number=.*")
+                            && ReplyRule.sameTexts(
+                                    model,
+                                    candidate,
+                                    (cut, whole) -> whole.equals(cut) || whole.startsWith(cut + '\0'))),
             new Known(WORDS, Differences::isUnknownWithoutArguments),
             wording("NOSCRIPT No matching script.", "NOSCRIPT No matching script. Please use EVAL."),
             wording("ERR Unbalanced 'xread' list.*", "ERR Unbalanced 'xread' list.*"),

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.LocalCluster;
 import java.io.File;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -87,8 +88,9 @@ class ShadedJarIT {
 
         private static void use(LocalCluster cluster) throws IOException {
             try (cluster;
-                    Socket socket =
-                            new Socket("127.0.0.1", cluster.primaryOf("k").port())) {
+                    Socket socket = new Socket(
+                            InetAddress.getLoopbackAddress(),
+                            cluster.primaryOf("k").port())) {
                 String request = "JSON.SET k $ [1]\r\nEVAL \"redis.log(0, 'x') return 7\" 0\r\nQUIT\r\n";
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 String replies = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);

@@ -19,9 +19,9 @@ import redis.clients.jedis.exceptions.JedisException;
  * Gives a target the users of a backup, after all else. It deletes no user. For one thread.
  *
  * <p>A connection stays logged in when its password changes, but new permissions apply at once. So all changes use one
- * connection, and the user of that connection comes last. "default" comes just before it, so that the refusal of another
- * user leaves the usual login as it was. A change can apply although it fails, for instance while a member is away. So
- * a failure names all users that were sent.
+ * connection, and the user of that connection comes last. "default" comes just before it, so that the refusal of
+ * another user leaves the usual login as it was. A change can apply although it fails, for instance while a member is
+ * away. So a failure names all users that were sent.
  */
 final class UsersRestore implements RestoreStep {
     private static final String INVALID_RULE = "only-a-check";

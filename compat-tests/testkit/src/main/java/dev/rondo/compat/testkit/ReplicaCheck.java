@@ -193,6 +193,9 @@ public final class ReplicaCheck implements AutoCloseable {
         if (digest == null) {
             return "none";
         }
+        if (key.matches("(?s).* in database \\d+")) { // the digest names it so, and the connection is in database 0
+            return digest;
+        }
         connection.command("READONLY");
         String type = connection.command("TYPE", key).asText();
         String value = type.equals("none")

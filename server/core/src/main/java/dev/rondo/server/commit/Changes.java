@@ -49,7 +49,11 @@ public final class Changes {
      */
     public long stamp(Slot slot, long nowMs) {
         Effects effects = of(slot);
-        if (effects.stamp() == 0 || !cluster) {
+        effects.noteWrite();
+        if (!cluster) {
+            return slot.position().nextVersion(nowMs);
+        }
+        if (effects.stamp() == 0) {
             effects.stamp(slot.position().nextVersion(nowMs));
         }
         return effects.stamp();
@@ -78,7 +82,7 @@ public final class Changes {
     }
 
     private static void commit(Effects effects, CommitPath path, long nowMs) {
-        assert effects.stamp() == 0 || !effects.isEmpty() || effects.isIncomplete() : "a write without an effect";
+        assert !effects.hasWrite() || !effects.isEmpty() || effects.isIncomplete() : "a write without an effect";
         if (!effects.isEmpty() || effects.isIncomplete()) {
             path.commit(effects, nowMs);
         }

@@ -20,6 +20,7 @@ public final class Effects {
 
     private @Nullable Slot slot;
     private long stamp;
+    private boolean hasWrite;
     private boolean incomplete;
     private byte @Nullable [][] abortedCommand;
     private boolean lost;
@@ -156,13 +157,28 @@ public final class Effects {
         return index == 0 ? firstDatabase : databases[index];
     }
 
-    /** The version of the keys that the command has written. */
+    /**
+     * The version of the keys that the command has written. The slot can have a later one: it is unlocked between the
+     * commands of a script, and its metadata can change then.
+     */
     public long version(int index) {
-        long version = index == 0 ? firstVersion : versions[index];
-        return version == 0 ? slot().position().lastVersion() : version;
+        long own = index == 0 ? firstVersion : versions[index];
+        if (own != 0) {
+            return own;
+        }
+        return stamp != 0 ? stamp : slot().position().lastVersion();
     }
 
-    /** The version that the client's writes in this batch share; 0 until there is one. */
+    /** Notes that a key has got a new version, so the batch needs an effect. */
+    void noteWrite() {
+        hasWrite = true;
+    }
+
+    boolean hasWrite() {
+        return hasWrite;
+    }
+
+    /** The version that the client's writes in this batch share; 0 until there is one, and without a cluster. */
     long stamp() {
         return stamp;
     }
@@ -210,6 +226,7 @@ public final class Effects {
         size = 0;
         slot = null;
         stamp = 0;
+        hasWrite = false;
         incomplete = false;
         abortedCommand = null;
         lost = false;

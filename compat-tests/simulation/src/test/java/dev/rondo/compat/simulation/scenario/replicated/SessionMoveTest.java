@@ -318,6 +318,7 @@ class SessionMoveTest {
         primary.stop();
         group.sleep(ofSeconds(3));
 
+        assertEquals(503, group.page(primary, "/ready").status());
         for (int i = 1; i <= 30; i++) {
             assertEquals(integer(i), client.read());
             assertEquals(500_000, client.read().asText().length());

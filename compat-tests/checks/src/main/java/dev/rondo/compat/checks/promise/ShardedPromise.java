@@ -176,12 +176,17 @@ final class ShardedPromise implements Promise {
                         .anyMatch(disk -> disk.isInForce(request.fromNs(), fault.beginNs()));
     }
 
-    /** With {@code lost-slots reset}: one copy has ended, and the other one is cut off before there is a new one. */
+    /**
+     * With {@code lost-slots reset}: one copy has ended, and the last one is cut off or hangs. A node that has hung
+     * serves the slot again before it is a member again, and the reset can come between the two.
+     */
     private boolean mayBeReset(Fault fault, Request write) {
+        boolean mayBeServedAlone =
+                isLongFreeze(fault) && fault.mayHitPrimaryOf(write) && write.fromNs() <= fault.wholeNs();
         return durability.resetsLostSlots()
-                && divides(fault, write.slot())
+                && (divides(fault, write.slot()) || isLongFreeze(fault))
                 && fault.holdersOf(write.slot()) > 0
-                && write.fromNs() <= fault.inEffectNs()
+                && (write.fromNs() <= fault.inEffectNs() || mayBeServedAlone)
                 && earlierTroubles(fault, write.slot()).anyMatch(this::endsCopies);
     }
 

@@ -207,15 +207,39 @@ class ShardedPromiseTest {
     }
 
     @Test
-    void aCutAfterACrashLosesOldWritesOnlyIfLostSlotsAreReset() {
-        Story story = replica()
-                .fault(KILL, 10_000, 30_000, 0)
-                .fault(ISOLATE, 12_000, 30_000, 1)
+    void aCutOrHangAfterACrashLosesOldWritesOnlyIfLostSlotsAreReset() {
+        for (FaultKind kind : List.of(ISOLATE, HANG)) {
+            Story story = replica()
+                    .fault(KILL, 10_000, 30_000, 0)
+                    .fault(kind, 12_000, 30_000, 1)
+                    .whole(40_000);
+
+            assertFalse(story.mayLoseLatest(0, 0, 1_000), "the slot must wait for its data");
+            assertTrue(story.resettingLostSlots().mayLoseLatest(0, 0, 1_000));
+            assertFalse(story.mayLoseLatest(1, 1, 1_000), "the crash has hit no copy of this slot");
+        }
+    }
+
+    @Test
+    void aResetCanTakeWhatTheLastCopyHasAcknowledgedAfterItsHang() {
+        Story story = async().fault(KILL, 10_000, 30_000, 0)
+                .fault(HANG, 14_000, 30_000, 1)
                 .whole(40_000);
 
-        assertFalse(story.mayLoseLatest(0, 0, 1_000), "the slot must wait for its data");
-        assertTrue(story.resettingLostSlots().mayLoseLatest(0, 0, 1_000));
-        assertFalse(story.mayLoseLatest(1, 1, 1_000), "the crash has hit no copy of this slot");
+        assertFalse(story.mayLose(0, 1, 31_000));
+        assertTrue(story.resettingLostSlots().mayLose(0, 1, 31_000));
+        assertFalse(story.mayLose(0, 2, 31_000), "another node has acknowledged it");
+        assertFalse(story.mayLose(0, 1, 41_000), "the cluster was whole again");
+    }
+
+    @Test
+    void aBriefPauseAfterACrashResetsNoSlot() {
+        Story story = replica()
+                .fault(KILL, 10_000, 30_000, 0)
+                .fault(PAUSE, 14_000, 14_300, 1)
+                .whole(40_000);
+
+        assertFalse(story.resettingLostSlots().mayLoseLatest(0, 0, 1_000));
     }
 
     @Test

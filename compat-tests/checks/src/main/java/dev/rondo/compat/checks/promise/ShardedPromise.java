@@ -187,7 +187,18 @@ final class ShardedPromise implements Promise {
                 && (divides(fault, write.slot()) || isLongFreeze(fault))
                 && fault.holdersOf(write.slot()) > 0
                 && (write.fromNs() <= fault.inEffectNs() || mayBeServedAlone)
-                && earlierTroubles(fault, write.slot()).anyMatch(this::endsCopies);
+                && earlierTroubles(fault, write.slot()).anyMatch(other -> costsCopy(other, fault));
+    }
+
+    /** Whether one of two failed owners ends, at once or before the sides have merged. */
+    private boolean costsCopy(Fault earlier, Fault later) {
+        return endsCopies(earlier)
+                || isFailure(earlier)
+                        && with(later)
+                                .filter(this::endsCopies)
+                                .flatMap(crash -> crash.victims().stream())
+                                .anyMatch(node -> earlier.victims().contains(node)
+                                        || later.victims().contains(node));
     }
 
     /** With {@code lost-slots wait}, a slot starts empty only if no node is left that remembers it. */
@@ -321,11 +332,16 @@ final class ShardedPromise implements Promise {
 
     /**
      * Whether the victims end without a handover. That also holds for an orderly stop, if no other node can take the
-     * slots. A single server saves its keys instead.
+     * slots. A single server saves its keys instead, if its disk takes them.
      */
     private boolean endsCopies(Fault fault) {
-        if (fault.effect() != Effect.STOP || form == Form.SINGLE) {
+        if (fault.effect() != Effect.STOP) {
             return fault.effect() == Effect.CRASH;
+        }
+        if (form == Form.SINGLE) {
+            return faults.overlapping(fault).stream()
+                    .anyMatch(other ->
+                            other.kind() == FaultKind.FULL_DISK && other.isInForce(fault.beginNs(), fault.endNs()));
         }
         return fault.kind() == FaultKind.STOP
                         && victimsOf(fault, each -> each.kind() == FaultKind.STOP) >= fault.nodes()

@@ -233,6 +233,15 @@ class ShardedPromiseTest {
     }
 
     @Test
+    void twoCutsLoseOldWritesInAResetOnlyIfAnOwnerEndsBeforeTheMerge() {
+        Story story =
+                async().resettingLostSlots().fault(ISOLATE, 10_000, 30_000, 0).fault(ISOLATE, 10_500, 30_000, 1);
+        assertFalse(story.mayLoseLatest(0, 0, 1_000));
+
+        assertTrue(story.fault(KILL, 20_000, 25_000, 0).mayLoseLatest(0, 0, 1_000));
+    }
+
+    @Test
     void aBriefPauseAfterACrashResetsNoSlot() {
         Story story = replica()
                 .fault(KILL, 10_000, 30_000, 0)
@@ -331,6 +340,18 @@ class ShardedPromiseTest {
 
         assertTrue(story.mayLose(0, GATEWAY, 9_500));
         assertFalse(story.mayLose(0, GATEWAY, 7_000));
+    }
+
+    @Test
+    void aSingleServerThatStopsOnAFullDiskLosesOnlyWhatTheDiskHasNotTaken() {
+        Story story = new Story(Form.SINGLE, Mode.ASYNC, 1)
+                .with(Aof.EVERYSEC)
+                .fault(FULL_DISK, 9_000, 20_000, 0)
+                .fault(STOP, 10_000, 25_000, 0)
+                .whole(30_000);
+
+        assertTrue(story.mayLose(0, 0, 9_500));
+        assertFalse(story.mayLose(0, 0, 5_000));
     }
 
     @Test

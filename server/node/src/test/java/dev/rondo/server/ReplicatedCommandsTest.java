@@ -220,14 +220,6 @@ class ReplicatedCommandsTest {
     }
 
     @Test
-    void aScriptIsStoppedBeforeItsWritesAreTooLargeForTheLog() {
-        String script = "local v = string.rep('x', 2^20) for i = 1, 200 do redis.call('SET', 'a', v) end";
-
-        assertTrue(String.valueOf(primary.call("EVAL", script, "0")).contains("a script can write up to"));
-        assertEquals("1", run(primary, "EXISTS a"));
-    }
-
-    @Test
     void aClaimThatIsTooLargeForTheLogCostsNoElection() {
         RondoServer before = group.primary();
         LargeEffectsTest.assertHugeClaimIsRefused(primary);

@@ -147,6 +147,15 @@ class ConfigCommandsTest {
     }
 
     @Test
+    void aConnectionOfTheReserveForLoopbackNeedsALogin() {
+        assertEquals("OK", client.call("CONFIG", "SET", "maxclients", "1", "requirepass", "secret"));
+        WireClient reserved = node.connect();
+        assertEquals(new Err("NOAUTH Authentication required."), reserved.call("PING"));
+        assertEquals("OK", reserved.call("AUTH", "secret"));
+        assertEquals("PONG", reserved.call("PING"));
+    }
+
+    @Test
     void requirepassHoldsForTheNextConnection() {
         assertEquals("OK", client.call("CONFIG", "SET", "requirepass", "secret"));
         assertEquals("PONG", client.call("PING"), "who is in stays in");

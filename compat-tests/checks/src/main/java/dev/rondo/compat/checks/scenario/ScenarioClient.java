@@ -20,7 +20,12 @@ import java.util.stream.Stream;
 
 /** Plays one scenario at one port, and keeps its rounds until they are judged. For one thread at a time. */
 public final class ScenarioClient implements AutoCloseable {
-    private static final int MAX_FIRST_STEPS = 20;
+    /**
+     * The first rounds end as soon as enough are conclusive. Evictions need the most: when they have just begun, only a
+     * few rounds in a hundred meet an evicted key. Each round evicts more.
+     */
+    private static final int MAX_FIRST_STEPS = 200;
+
     private static final int BATCH = 100;
     private static final long RETRY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 

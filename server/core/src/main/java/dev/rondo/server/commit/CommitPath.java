@@ -24,7 +24,10 @@ public interface CommitPath {
      */
     default void read(Slot slot) {}
 
-    /** Called instead of {@link #read} for a write that has found nothing to change. */
+    /**
+     * Called instead of {@link #read} for a write that has found nothing to change. A path that lets the replies to
+     * writes wait must let this one wait too: its client takes the data for safe, as after any other write.
+     */
     default void emptyWrite(Slot slot) {
         read(slot);
     }

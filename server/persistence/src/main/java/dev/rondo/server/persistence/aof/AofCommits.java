@@ -4,6 +4,7 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.CommitStats;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
 import java.util.List;
@@ -12,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Adds the disk to another commit mode. With {@code appendfsync always}, replies also wait until the effects are on
- * disk in the AOF. Many replies can wait for the same write to the disk. Thread-safe.
+ * disk in the AOF. A write that changes nothing waits for the earlier effects. Many replies can wait for the same write
+ * to the disk. Thread-safe.
  */
 public final class AofCommits implements CommitMode {
     private static final String NOT_ON_DISK =
@@ -67,11 +69,24 @@ public final class AofCommits implements CommitMode {
     @Override
     public CommitPath path(Consumer<PendingCommit> pending) {
         CommitPath innerPath = inner.path(pending);
-        return (effects, nowMs) -> {
-            innerPath.commit(effects, nowMs);
-            long position = log.awaitedPosition();
-            if (position != 0) {
-                pending.accept(new Sync(log, position));
+        return new CommitPath() {
+            @Override
+            public void commit(Effects effects, long nowMs) {
+                innerPath.commit(effects, nowMs);
+                awaitDisk();
+            }
+
+            @Override
+            public void emptyWrite(Slot slot) {
+                innerPath.emptyWrite(slot);
+                awaitDisk();
+            }
+
+            private void awaitDisk() {
+                long position = log.awaitedPosition();
+                if (position != 0) {
+                    pending.accept(new Sync(log, position));
+                }
             }
         };
     }

@@ -407,16 +407,20 @@ public final class InSyncReplicas {
     }
 
     /**
-     * Asks the subscription's peer to confirm that it has all of the (locked) slot. If it does not, its acknowledgement
-     * ends the subscription.
+     * Asks each peer that has got its full sync to confirm that it has all of the (locked) slot. If it does not, its
+     * acknowledgement ends the subscription.
      */
-    void confirm(Slot slot, SlotSubscription subscription) {
+    void confirm(Slot slot, SlotSubscription[] subscriptions) {
         RecordWriter record = writers.get()
                 .begin(RecordKind.CONFIRM)
                 .number(slot.index())
                 .number(slot.position().sequence());
         record.end();
-        subscription.stream.append(record);
+        for (SlotSubscription subscription : subscriptions) {
+            if (!subscription.isSyncing) {
+                subscription.stream.append(record);
+            }
+        }
     }
 
     private void end(int slot, SlotSubscription subscription) {

@@ -4,6 +4,7 @@ import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.CommitPath;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.commit.CommitStats;
+import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
 import java.util.Arrays;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>In mode {@code replica}, a write is committed when all replicas that follow its slot, and at least one, have
  *       applied it. If a required replica (see {@link InSyncReplicas}) is out of sync, the write waits for its full
- *       sync.
+ *       sync. A write that changes nothing waits too, because its reply rests on the earlier writes.
  *   <li>In mode {@code async}, a write is committed as soon as its effects are queued for the replicas.
  * </ul>
  *
@@ -81,17 +82,30 @@ public final class ReplicaCommitMode implements CommitMode {
 
     @Override
     public CommitPath path(Consumer<PendingCommit> pending) {
-        return (effects, nowMs) -> {
-            Slot slot = effects.slot();
-            if (rules.waitsForReplicas()) {
-                InSyncReplicas.SlotSubscription[] followedBy = inSyncReplicas.confirming(slot.index());
-                async.commit(effects, nowMs);
-                pending.accept(new Write(slot, followedBy));
-            } else {
-                async.commit(effects, nowMs);
+        return new CommitPath() {
+            @Override
+            public void commit(Effects effects, long nowMs) {
+                Slot slot = effects.slot();
+                if (rules.waitsForReplicas()) {
+                    InSyncReplicas.SlotSubscription[] followedBy = inSyncReplicas.confirming(slot.index());
+                    async.commit(effects, nowMs);
+                    pending.accept(new Write(slot, followedBy));
+                } else {
+                    async.commit(effects, nowMs);
+                }
+                if (!rules.requiresConfirmation()) {
+                    slot.position().acknowledgeAll();
+                }
             }
-            if (!rules.requiresConfirmation()) {
-                slot.position().acknowledgeAll();
+
+            /** Old acknowledgements are not enough, because the replicas may have another primary by now. */
+            @Override
+            public void emptyWrite(Slot slot) {
+                if (rules.waitsForReplicas()) {
+                    InSyncReplicas.SlotSubscription[] followedBy = inSyncReplicas.confirming(slot.index());
+                    inSyncReplicas.confirm(slot, followedBy);
+                    pending.accept(new Write(slot, followedBy));
+                }
             }
         };
     }
@@ -255,9 +269,7 @@ public final class ReplicaCommitMode implements CommitMode {
             boolean awaitsReplicas = rules.withoutReplicas() != CommitRules.WithoutReplicas.CONTINUE;
             if (present.length > 0 && (!awaitsReplicas || inSyncReplicas.includesRequired(slot.index(), present))) {
                 followers = present;
-                for (InSyncReplicas.SlotSubscription subscription : present) {
-                    inSyncReplicas.confirm(slot, subscription);
-                }
+                inSyncReplicas.confirm(slot, present);
                 flushStreams();
                 return State.WAITING;
             }

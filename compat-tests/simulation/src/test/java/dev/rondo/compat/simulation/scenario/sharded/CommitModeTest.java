@@ -64,7 +64,7 @@ class CommitModeTest {
 
         send(client, "GET a; SET a 1; GET a; DEL nothing; INCR a; PING");
 
-        assertEquals(List.of("null", IN_VAIN, "1", "0", IN_VAIN, "PONG"), read(client, 6));
+        assertEquals(List.of("null", IN_VAIN, "1", IN_VAIN, IN_VAIN, "PONG"), read(client, 6));
         assertEquals(
                 COMMIT_TIMEOUT.toSeconds(),
                 cluster.simulation().now().minus(start).plus(MOMENT).toSeconds());

@@ -195,6 +195,11 @@ public final class Call extends Invocation {
         commitPath.read(home);
     }
 
+    /** Notes that a write has found nothing to change in a locked slot. */
+    void leftUnchanged(Slot home) {
+        commitPath.emptyWrite(home);
+    }
+
     /** Lets the call count as a write, even if it runs no write command. */
     public void markAsWrite() {
         isWrite = true;

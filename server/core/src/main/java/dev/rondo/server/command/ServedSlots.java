@@ -53,15 +53,30 @@ public final class ServedSlots {
         SlotScope scope = SlotScope.of(call);
         if (scope != null) {
             cover(scope, of, slot -> visitIf(slot, wanted, noted));
-            return;
+        } else {
+            call.seenAll();
+            for (Slot each : of.slots()) {
+                if (wanted.test(each) && (pass == null || !pass.hasChanged(each))) {
+                    visitOne(each, noted);
+                }
+            }
+            call.seenAll();
         }
-        call.seenAll();
+        noteUnchanged(of, pass);
+    }
+
+    /** The reply also tells that the other slots needed no change, so it waits for them as an empty write does. */
+    private void noteUnchanged(Keyspace of, @Nullable KeyspacePass pass) {
         for (Slot each : of.slots()) {
-            if (wanted.test(each) && (pass == null || !pass.hasChanged(each))) {
-                visitOne(each, noted);
+            if (each.isPrimary() && (pass == null || !pass.hasChanged(each))) {
+                each.lock();
+                try {
+                    call.leftUnchanged(each);
+                } finally {
+                    each.unlock();
+                }
             }
         }
-        call.seenAll();
     }
 
     /** The number of keys. A transaction or script sees its own changes, and a single command only finished ones. */

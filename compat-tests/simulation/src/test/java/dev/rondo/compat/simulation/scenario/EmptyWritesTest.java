@@ -36,6 +36,7 @@ class EmptyWritesTest {
 
         assertEquals(integer(0), cluster.ask(alone, "EXISTS", key));
         assertError("NOREPLICAS", cluster.ask(alone, "DEL", key));
+        assertError("NOREPLICAS", cluster.ask(alone, "FLUSHALL"));
     }
 
     @Test

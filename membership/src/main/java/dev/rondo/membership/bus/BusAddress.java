@@ -7,6 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.jgroups.Address;
 import org.jgroups.util.ExtendedUUID;
+import org.jgroups.util.NameCache;
+import org.jgroups.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,15 +23,24 @@ final class BusAddress {
 
     private BusAddress() {}
 
-    /** Creates a new address that carries this identity, and the newest version that the node supports. */
-    static Address create(Identity identity, ClusterVersion supported) {
+    /**
+     * Creates a new address that carries this identity, and the newest version that the node supports.
+     *
+     * @param isSeed whether the node is one of its own seeds. Such nodes get the lower addresses, so that one of them
+     *     founds the cluster: see {@link ClusterBootstrap}
+     */
+    static Address create(Identity identity, ClusterVersion supported, boolean isSeed) {
         String hex = identity.id().hex();
         byte[] bytes = ByteBuffer.allocate(SIZE_BYTES)
                 .put(HexFormat.of().parseHex(hex))
                 .putLong(identity.incarnation())
                 .putInt(supported.number())
                 .array();
-        return ExtendedUUID.randomUUID(hex).put(KEY, bytes);
+        UUID random = UUID.randomUUID();
+        long high = random.getMostSignificantBits() & Long.MAX_VALUE | (isSeed ? Long.MIN_VALUE : 0);
+        Address address = new ExtendedUUID(high, random.getLeastSignificantBits()).put(KEY, bytes);
+        NameCache.add(address, hex);
+        return address;
     }
 
     /** The newest version that the node supports. The address must have an {@link #identity}. */

@@ -14,7 +14,8 @@ import org.jgroups.PhysicalAddress;
  *
  * <ul>
  *   <li>Of the starting nodes that have met, the one with the lowest address founds the cluster. The others wait for it
- *       while it is present.
+ *       while it is present. The seeds have the lowest addresses, because every node asks them directly. News of any
+ *       other node can come too late.
  *   <li>Two nodes that have only a seed in common meet through it. A node founds no cluster in the round in which it
  *       first hears of such a node, because that one may not have heard of it yet.
  *   <li>A seed whose bus accepts connections but does not answer is starting or hangs. The node waits for it,
@@ -96,7 +97,8 @@ final class ClusterBootstrap {
             int silentFor = round - each.getValue().round;
             return silentFor > (isConnected(each.getKey()) ? MAX_ROUNDS : LOST_ROUNDS);
         });
-        boolean isSomebodyMissing = round < waitRounds && met.size() < seeds;
+        boolean isSomebodyMissing = round < waitRounds
+                && met.keySet().stream().filter(places::contains).count() < seeds;
         List<PhysicalAddress> connected =
                 places.stream().filter(this::isConnected).toList();
         boolean isSomebodySilent = round < MAX_ROUNDS && !met.keySet().containsAll(connected);

@@ -61,10 +61,11 @@ final class JGroupsChannel implements GroupChannel {
         transport = (BusTcp) channel.getProtocolStack().getTransport();
         controlSender = new ControlSender(channel::send, "rondo-bus-" + config.busPort());
         channel.setName(self.id().hex());
-        channel.addAddressGenerator(
-                () -> BusAddress.create(self, config.security().versions().newest()));
-        channel.setReceiver(new Inlet());
         discovery = channel.getProtocolStack().findProtocol(SeedDiscovery.class);
+        boolean isSeed = discovery.getInitialHosts().contains(new IpAddress(transport.getBindAddr(), config.busPort()));
+        channel.addAddressGenerator(
+                () -> BusAddress.create(self, config.security().versions().newest(), isSeed));
+        channel.setReceiver(new Inlet());
         sockets = new BusSocketFactory(config, discovery, transport::suspect);
         transport.setSocketFactory(sockets);
         transport.listener(this::socketClosed);

@@ -110,7 +110,7 @@ abstract class BusFixture {
 
     static Message unreliable(byte[] content) {
         return new BytesMessage(null, content)
-                .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT))
+                .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT, false))
                 .setFlag(Message.Flag.NO_RELIABILITY, Message.Flag.OOB);
     }
 

@@ -68,6 +68,14 @@ class ClusterBootstrapTest {
     }
 
     @Test
+    void anotherNodeDoesNotStandInForAMissingSeed() {
+        ClusterBootstrap arrivals = arrivalsOf(0);
+
+        assertEquals(Verdict.ASK_AGAIN, after(PATIENCE - 1, arrivals, starting(1), starting(4)));
+        assertEquals(Verdict.BEGIN, after(1, arrivals, starting(1), starting(4)));
+    }
+
+    @Test
     void whoMeetsNobodyBeginsAfterALittlePatience() {
         ClusterBootstrap arrivals = arrivalsOf(2);
         assertEquals(Verdict.ASK_AGAIN, after(PATIENCE - 1, arrivals));

@@ -77,7 +77,10 @@ class ClusterTest {
 
     @Test
     void nodesThatHaveOnlyTheirSeedsInCommonFoundOneCluster() throws Exception {
-        assertEquals(1, coordinators(startTogether(8, 2)));
+        List<FakeServer> servers = startTogether(8, 2);
+
+        assertEquals(1, coordinators(servers));
+        assertEquals(1, coordinators(servers.subList(0, 2)), "a seed has founded it");
     }
 
     private static long coordinators(List<FakeServer> servers) {
@@ -95,8 +98,10 @@ class ClusterTest {
         try {
             List<Future<FakeServer>> starting = new ArrayList<>();
             for (int port : ports) {
-                starting.add(starters.submit(
-                        () -> cluster.start(LocalCluster.member(port, port), LocalCluster.config(port, seeds))));
+                BusConfig usual = LocalCluster.config(port, seeds);
+                // A node that gives up on a seed has not started together with it.
+                BusConfig patient = usual.withTimeouts(NEVER_MS, usual.heartbeatTimeoutMs(), usual.reportTimeoutMs());
+                starting.add(starters.submit(() -> cluster.start(LocalCluster.member(port, port), patient)));
             }
             List<FakeServer> servers = new ArrayList<>();
             for (Future<FakeServer> future : starting) {

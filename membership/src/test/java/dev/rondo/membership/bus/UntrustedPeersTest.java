@@ -76,10 +76,10 @@ class UntrustedPeersTest extends BusFixture {
     void aForgedJoinBringsNobodyIn() throws Exception {
         Node node = start(SECRET);
         try (Intruder intruder = forger(node, ports.freeBusPort())) {
-            intruder.say(request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(7), ClusterVersion.CURRENT)));
+            intruder.say(request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(7), ClusterVersion.CURRENT, false)));
             intruder.awaitHangup();
         }
-        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8), ClusterVersion.CURRENT));
+        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8), ClusterVersion.CURRENT, false));
         requestWithTheSecret(node, join, () -> node.everSeen.contains(ghost(8).id()));
         assertFalse(node.everSeen.contains(ghost(7).id()));
     }
@@ -95,7 +95,7 @@ class UntrustedPeersTest extends BusFixture {
             intruder.say(farewell);
             intruder.awaitHangup();
         }
-        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8), ClusterVersion.CURRENT));
+        Message join = request(GMS.GmsHeader.JOIN_REQ, BusAddress.create(ghost(8), ClusterVersion.CURRENT, false));
         requestWithTheSecret(node, join, () -> node.everSeen.contains(ghost(8).id()));
         assertTrue(node.members.contains(other.identity));
 
@@ -219,11 +219,12 @@ class UntrustedPeersTest extends BusFixture {
         sayWithTheSecret(
                 node,
                 OPEN,
-                new ObjectMessage(null, new Tripwire()).setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT)));
+                new ObjectMessage(null, new Tripwire())
+                        .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT, false)));
         assertFalse(Tripwire.touched);
 
         Message again = new BytesMessage(new IpAddress("127.0.0.1", node.port), new Tripwire())
-                .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT))
+                .setSrc(BusAddress.create(ghost(9), ClusterVersion.CURRENT, false))
                 .putHeader(UNICAST, UnicastHeader.createXmitReqHeader());
         sayWithTheSecret(node, OPEN, again);
         assertFalse(Tripwire.touched);

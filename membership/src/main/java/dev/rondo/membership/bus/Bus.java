@@ -53,7 +53,11 @@ final class Bus implements AutoCloseable {
             List<Identity> members,
             Set<NodeId> withdrawn,
             int awaited,
-            Map<Identity, ClusterVersion> supported) {}
+            Map<Identity, ClusterVersion> supported) {
+
+        /** Before the node has joined. */
+        static final ViewOfBus NONE = new ViewOfBus(0, List.of(), Set.of(), 0, Map.of());
+    }
 
     /** The view of JGroups, which also has the nodes that have withdrawn. */
     private record ChannelView(long id, Map<Identity, Peer> addresses, int awaited) {}

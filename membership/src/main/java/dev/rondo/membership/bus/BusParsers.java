@@ -33,7 +33,7 @@ public final class BusParsers {
         ControlMessage message = ControlMessage.parseFrom(bytes);
         switch (message.getKindCase()) {
             case REPORT -> ControlCodec.readReport(message.getReport());
-            case TABLE -> SlotTable.fromProto(message.getTable());
+            case TABLE -> SlotTable.fromProto(message.getTable().getTable());
             case MEMBERSHIP_STATUS -> ControlCodec.readMembershipStatus(message.getMembershipStatus());
             case CONDITION_NOTICE -> ControlCodec.readCondition(message.getConditionNotice());
             default -> {} // the other kinds need no conversion

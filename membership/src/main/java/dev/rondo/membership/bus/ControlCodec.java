@@ -64,8 +64,9 @@ final class ControlCodec {
         return new Report(proto.getRound(), proto.getNumber(), SlotReport.fromProto(proto.getReport()));
     }
 
-    static ControlMessage table(SlotTable table) {
-        return ControlMessage.newBuilder().setTable(table.toProto()).build();
+    static ControlMessage table(long viewId, SlotTable table) {
+        var proto = ControlProtos.PublishedTable.newBuilder().setViewId(viewId).setTable(table.toProto());
+        return ControlMessage.newBuilder().setTable(proto).build();
     }
 
     static ControlMessage refusal(String sentence) {

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Keeps input from the bus until the membership thread takes it. Only the newest input of each kind is kept, so the
  * inbox cannot grow, however fast the other nodes send. Thread-safe: the threads of the bus put, the
  * membership thread takes.
+ *
+ * <p>It drops tables of other views and earlier ones. Such a table can wait in a socket until a split ends. Its epoch
+ * may be the highest, and it may give this node the slots of a primary that has been on the same side all the time.
+ * If the table has only overtaken its view, the coordinator repeats it.
  */
 final class ControlInbox implements Bus.Listener {
 
@@ -31,6 +35,7 @@ final class ControlInbox implements Bus.Listener {
     private final AtomicReference<@Nullable Question> question = new AtomicReference<>();
     private final Map<Identity, ControlCodec.Report> reports = new ConcurrentHashMap<>();
     private final Map<Identity, Boolean> closedSockets = new ConcurrentHashMap<>();
+    private volatile Bus.ViewOfBus lastView = Bus.ViewOfBus.NONE; // also after it was taken
 
     /**
      * Creates an empty inbox.
@@ -47,6 +52,7 @@ final class ControlInbox implements Bus.Listener {
 
     @Override
     public void view(Bus.ViewOfBus next) {
+        lastView = next;
         view.set(next);
         wake.run();
     }
@@ -60,7 +66,11 @@ final class ControlInbox implements Bus.Listener {
     @Override
     public void received(Identity from, ControlMessage message) throws IOException {
         switch (message.getKindCase()) {
-            case TABLE -> keepNewer(SlotTable.fromProto(message.getTable()));
+            case TABLE -> {
+                if (isMember(from) && message.getTable().getViewId() >= lastView.id()) {
+                    keepNewer(SlotTable.fromProto(message.getTable().getTable()));
+                }
+            }
             case REPORT ->
                 reports.merge(
                         from, ControlCodec.readReport(message.getReport()), (a, b) -> b.number() > a.number() ? b : a);
@@ -69,7 +79,7 @@ final class ControlInbox implements Bus.Listener {
             case MEMBERSHIP_QUERY -> membershipCheck.asked(from, message.getMembershipQuery());
             case MEMBERSHIP_STATUS -> {
                 ControlCodec.MembershipStatus status = ControlCodec.readMembershipStatus(message.getMembershipStatus());
-                if (status.asked() && status.table().epoch() != 0) {
+                if (status.asked() && status.table().epoch() != 0 && (isMember(from) || membershipCheck.isAsking())) {
                     keepNewer(status.table());
                 }
                 membershipCheck.told(from, status);
@@ -77,6 +87,10 @@ final class ControlInbox implements Bus.Listener {
             case CONDITION_NOTICE, KIND_NOT_SET -> {} // for the bus itself, or from a newer release
         }
         wake.run();
+    }
+
+    private boolean isMember(Identity node) {
+        return lastView.members().contains(node);
     }
 
     private void keepNewer(SlotTable next) {

@@ -97,7 +97,7 @@ final class Membership implements AutoCloseable {
 
     private final Suspicions suspicions = new Suspicions();
     private Set<Identity> suspects = Set.of();
-    private Bus.ViewOfBus view = new Bus.ViewOfBus(0, List.of(), Set.of(), 0, Map.of());
+    private Bus.ViewOfBus view = Bus.ViewOfBus.NONE;
     /** The table that the listener follows, and the members that it was last notified of. */
     private SlotTable actedBy = SlotTable.NONE;
 
@@ -572,7 +572,7 @@ final class Membership implements AutoCloseable {
             }
         }
         if (!step.remind().isEmpty()) {
-            ControlMessage newest = ControlCodec.table(coordinator.newest());
+            ControlMessage newest = ControlCodec.table(view.id(), coordinator.newest());
             step.remind().forEach(member -> bus.post(member, newest));
         }
         step.refuse().forEach((member, sentence) -> {
@@ -591,7 +591,7 @@ final class Membership implements AutoCloseable {
     }
 
     private void publish(SlotTable next) {
-        ControlMessage message = ControlCodec.table(next);
+        ControlMessage message = ControlCodec.table(view.id(), next);
         for (Identity member : view.members()) {
             if (!member.equals(identity)) {
                 bus.post(member, message);

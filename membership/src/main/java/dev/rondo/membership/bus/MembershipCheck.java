@@ -33,6 +33,7 @@ final class MembershipCheck {
     private final Map<Identity, MembershipQuery> questions = new ConcurrentHashMap<>();
     private final Map<Identity, ControlCodec.MembershipStatus> answers = new ConcurrentHashMap<>();
     private final Map<Identity, ControlCodec.MembershipStatus> words = new ConcurrentHashMap<>();
+    private volatile boolean isAsking;
 
     // Confined to the membership thread.
     private final Consumer<SlotTable> follow;
@@ -71,6 +72,11 @@ final class MembershipCheck {
         if (!isWithdrawn.getAndSet(yes) && yes) {
             listener.mayBeExcluded();
         }
+    }
+
+    /** Whether this node waits for answers, also from nodes that have left its view. */
+    boolean isAsking() {
+        return isAsking;
     }
 
     void asked(Identity from, MembershipQuery question) {
@@ -138,6 +144,7 @@ final class MembershipCheck {
             merging.answered(from, answer.member(), nowNs);
         });
         MembershipStatus.Step step = membershipStatus.step(others, epoch, nowNs);
+        isAsking = !isSure();
         if (membershipStatus.state() == MembershipStatus.State.REPLACED && withoutThisNode.epoch() > epoch) {
             follow.accept(withoutThisNode);
         }

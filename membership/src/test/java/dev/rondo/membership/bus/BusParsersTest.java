@@ -105,7 +105,7 @@ class BusParsersTest {
         BitSet slots = new BitSet();
         slots.set(5, 900);
         SlotReport report = new SlotReport(member, 1, table, SlotInventory.of(slots, new BitSet(), slot -> slot));
-        bear(BusParsers::control, changed(ControlCodec.table(table).toByteArray(), seed));
+        bear(BusParsers::control, changed(ControlCodec.table(1, table).toByteArray(), seed));
         bear(
                 BusParsers::control,
                 changed(

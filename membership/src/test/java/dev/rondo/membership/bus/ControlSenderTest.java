@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class ControlSenderTest {
 
     private static final Address TO = UUID.randomUUID();
-    private static final ControlMessage TABLE = ControlCodec.table(SlotTable.NONE);
+    private static final ControlMessage TABLE = ControlCodec.table(1, SlotTable.NONE);
 
     private final Queue<KindCase> sent = new ConcurrentLinkedQueue<>();
     private final CountDownLatch room = new CountDownLatch(1);

@@ -33,6 +33,9 @@ final class SimulatedGroupChannel implements GroupChannel {
     /** For how many rounds a node waits for a seed that takes connections, but does not answer. */
     private static final int MAX_ROUNDS = 40;
 
+    /** How long TCP repeats a message, also if its receiver has left the view. It arrives when the link heals. */
+    private static final long IN_SOCKET_NS = TimeUnit.SECONDS.toNanos(15);
+
     private static final int VIEW_BYTES_PER_MEMBER = 60;
 
     final Host host;
@@ -315,8 +318,12 @@ final class SimulatedGroupChannel implements GroupChannel {
         Address target = (Address) to;
         byte[] bytes = message.toByteArray();
         process.scheduler().record(Arrays.hashCode(bytes));
-        links.send(target, bytes.length, () -> isReliable && view.has(target), () -> target.channel()
-                .receive(from, message));
+        long socketEndNs = process.scheduler().nowNs() + IN_SOCKET_NS;
+        links.send(
+                target,
+                bytes.length,
+                () -> isReliable && (view.has(target) || process.scheduler().nowNs() < socketEndNs),
+                () -> target.channel().receive(from, message));
     }
 
     private void receive(Address from, ControlMessage message) {

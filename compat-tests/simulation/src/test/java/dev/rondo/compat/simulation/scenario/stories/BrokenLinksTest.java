@@ -34,6 +34,11 @@ class BrokenLinksTest {
     @BeforeEach
     void start() {
         cluster = scenario.sharded(Mode.ASYNC, 3);
+        findCoordinator();
+        writeAll(coordinator, "before");
+    }
+
+    private void findCoordinator() {
         List<Reply> fields = cluster.ask(cluster.node(0), "RONDO", "NODES").asList().stream()
                 .map(Reply::asList)
                 .filter(node -> node.get(node.indexOf(bulk("coordinator")) + 1).asLong() == 1)
@@ -42,7 +47,6 @@ class BrokenLinksTest {
         coordinator = cluster.node(cluster.machines()
                 .placeOf(fields.get(fields.indexOf(bulk("address")) + 1).asText()));
         others = cluster.others(coordinator);
-        writeAll(coordinator, "before");
     }
 
     @Test
@@ -93,6 +97,31 @@ class BrokenLinksTest {
 
         writeAll(others.get(0), "during");
         healAndExpect(heal, "during");
+    }
+
+    /**
+     * A node that is cut off misses the coordinator first. So it plans a table in which the third node has the
+     * coordinator's slots. That table waits in a socket until the links heal. Chance decides which side has the higher
+     * epoch, so the story is played several times.
+     */
+    @Test
+    void aLateTableOfTheOtherSideTakesNoSlotFromItsPrimary() {
+        for (int round = 0; round < 12; round++) {
+            Machine alone = others.get(round % 2);
+            Machine replica = others.get(1 - round % 2);
+            String key = cluster.keyOf("", coordinator, replica);
+            Runnable healFirst = cut(alone, coordinator);
+            cluster.sleep(ofMillis(1600)); // too short for an exclusion
+            Runnable healSecond = cut(alone, replica);
+            cluster.eventually(() -> members(alone) == 1 && seesTwo(coordinator) && seesTwo(replica));
+
+            healFirst.run();
+            healSecond.run();
+
+            cluster.always(ofSeconds(3), () -> Cluster.isError(cluster.ask(replica, "SET", key, "second"), "MOVED"));
+            cluster.awaitWhole();
+            findCoordinator();
+        }
     }
 
     private Runnable cut(Machine one, Machine other) {

@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * inbox cannot grow, however fast the other nodes send. Thread-safe: the threads of the bus put, the
  * membership thread takes.
  *
- * <p>It drops tables of other views and earlier ones. Such a table can wait in a socket until a split ends. Its epoch
- * may be the highest, and it may give this node the slots of a primary that has been on the same side all the time.
- * If the table has only overtaken its view, the coordinator repeats it.
+ * <p>It drops a table from a node outside the view, or from an earlier view. Such a table can wait in a socket until a
+ * split ends. Its epoch may be the highest, and it may give this node the slots of a primary on its own side. If a
+ * table arrives before the view that adds its sender, the coordinator repeats it.
  */
 final class ControlInbox implements Bus.Listener {
 
@@ -35,7 +35,7 @@ final class ControlInbox implements Bus.Listener {
     private final AtomicReference<@Nullable Question> question = new AtomicReference<>();
     private final Map<Identity, ControlCodec.Report> reports = new ConcurrentHashMap<>();
     private final Map<Identity, Boolean> closedSockets = new ConcurrentHashMap<>();
-    private volatile Bus.ViewOfBus lastView = Bus.ViewOfBus.NONE; // also after it was taken
+    private volatile Bus.ViewOfBus lastView = Bus.ViewOfBus.NONE; // unlike view, never cleared
 
     /**
      * Creates an empty inbox.

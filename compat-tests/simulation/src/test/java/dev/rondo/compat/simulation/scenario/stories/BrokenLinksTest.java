@@ -100,7 +100,7 @@ class BrokenLinksTest {
     }
 
     /**
-     * A node that is cut off misses the coordinator first. So it plans a table in which the third node has the
+     * A node that is cut off loses the coordinator first. So it plans a table in which the third node has the
      * coordinator's slots. That table waits in a socket until the links heal. Chance decides which side has the higher
      * epoch, so the story is played several times.
      */

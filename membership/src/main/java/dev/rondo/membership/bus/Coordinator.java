@@ -148,8 +148,16 @@ final class Coordinator {
         return shared.epoch();
     }
 
-    /** Remembers a table from any source if it is the newest one. */
+    /**
+     * Remembers a table from any source if it is the newest one. It may come from the other side of a split. So the
+     * members get the next plan, and no reminder with this table.
+     */
     void adopt(SlotTable table) {
+        planned &= table.epoch() <= newest.epoch();
+        remember(table);
+    }
+
+    private void remember(SlotTable table) {
         epochs.saw(table.epoch());
         if (table.epoch() > newest.epoch()) {
             newest = table;
@@ -291,7 +299,7 @@ final class Coordinator {
         nextPlan.running(nowNs);
         if (mustSend) {
             logAbsences(next);
-            adopt(next);
+            remember(next);
             lastTellNs = nowNs;
             return new Step(ask, List.of(), next, refuse, reportTimeoutNs);
         }

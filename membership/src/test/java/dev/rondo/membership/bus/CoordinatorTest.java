@@ -304,6 +304,20 @@ class CoordinatorTest extends CoordinatorFixture {
     }
 
     @Test
+    void theTableOfTheOtherSideOfASplitIsNotRepeatedToTheMembers() {
+        Coordinator coordinator = coordinator(alone().withReplicas(0), halves());
+        coordinator.lead(9, List.of(Identity.of(a), Identity.of(b), Identity.of(c)), 0);
+        coordinator.step(0);
+        answer(coordinator, a, halves(), 0);
+        answer(coordinator, b, halves(), 0);
+        assertNull(coordinator.step(2000 * MS).publish(), "c is silent, so nothing changes");
+
+        answer(coordinator, c, SlotTable.ofOne(900, c).with(halves().settings()), 2001 * MS);
+
+        assertEquals(List.of(), coordinator.step(2001 * MS).remind());
+    }
+
+    @Test
     void slotsOfAMemberThatLeftAreGivenUpOnlyIfSoConfigured() {
         for (LostSlotPolicy policy : LostSlotPolicy.values()) {
             Coordinator coordinator = coordinator(alone().withReplicas(0).withLostSlots(policy), halves());

@@ -276,15 +276,21 @@ class LargeKeyTest {
                     .orElseThrow()
                     .port();
             assertHas("exit 0: 1 keys", importTo(other, file()));
-            ask(first.port(), "RENAME large {large}imported");
+            byte[] imported = Ascii.bytes("{large}imported");
             List<SourceCommand> requests = requests();
-            send(first.port(), requests.subList(0, WHILE_BUILDING));
-            cluster.kill(first);
-
+            // The writer follows redirects, because a pause of this JVM can cause an election.
             try (TargetWriter writer = new TargetWriter(at(other), COMMANDS)) {
+                writer.add(SourceCommand.of(0, "RENAME", KEY, imported));
+                requests.subList(0, WHILE_BUILDING).forEach(writer::add);
+                assertEquals(0L, writer.read(SourceCommand.of(0, "EXISTS", KEY)));
+            }
+            cluster.kill(cluster.primaryOf("large"));
+
+            try (TargetWriter writer =
+                    new TargetWriter(at(cluster.nodes().get(0).port()), COMMANDS)) {
                 assertEquals(0L, writer.read(SourceCommand.of(0, "EXISTS", KEY)));
                 requests.subList(WHILE_BUILDING - 1, requests.size()).forEach(writer::add);
-                for (byte[] key : List.of(KEY, Ascii.bytes("{large}imported"))) {
+                for (byte[] key : List.of(KEY, imported)) {
                     assertIsValue(writer.read(SourceCommand.of(0, "HGETALL", key)));
                 }
             }

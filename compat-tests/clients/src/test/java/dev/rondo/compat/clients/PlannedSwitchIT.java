@@ -84,9 +84,9 @@ class PlannedSwitchIT {
     /** Caches a key until the writers end. After each invalidation it reads the key again. Returns its last value. */
     private String cache(RespConnection client, String key) {
         String cached = null;
-        while (cached == null || client.hasMore(isOver ? 1000 : 10) || !isOver) {
+        while (cached == null || !isOver || client.hasMore(1000)) {
             boolean isStale = cached == null;
-            if (!isStale && client.hasMore(1)) {
+            if (!isStale && client.hasMore(10)) {
                 isStale = client.read().type() == Reply.Type.PUSH;
             }
             while (isStale) {

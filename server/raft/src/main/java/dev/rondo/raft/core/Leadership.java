@@ -114,7 +114,12 @@ final class Leadership {
         Members members = log.members();
         List<FollowerStatus> all = new ArrayList<>(followers.size());
         followers.forEach((member, each) -> all.add(new FollowerStatus(
-                member, members.isVoter(member), each.receivedIndex(), each.matchIndex(), each.isInSync())));
+                member,
+                members.isVoter(member),
+                each.receivedIndex(),
+                each.matchIndex(),
+                each.isAnswering(),
+                each.isInSync())));
         return all;
     }
 

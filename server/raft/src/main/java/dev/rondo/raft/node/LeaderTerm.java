@@ -198,14 +198,14 @@ public final class LeaderTerm {
 
     // ---- for any thread. Record 0 stands for all entries before the term ----
 
-    /** The number of other voters that have a record at least in memory. */
+    /** The number of other voters that answer, and have a record at least in memory. */
     public int followersThatReceived(long record) {
         return (int) replication.records().copies().stream()
                 .filter(copy -> copy.received() >= record)
                 .count();
     }
 
-    /** The number of other voters that have a record on disk. */
+    /** The number of other voters that answer, and have a record on disk. */
     public int followersThatSynced(long record) {
         return (int) replication.records().copies().stream()
                 .filter(copy -> copy.synced() >= record)

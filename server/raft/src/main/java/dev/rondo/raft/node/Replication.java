@@ -17,6 +17,6 @@ record Replication(long lastIndex, List<FollowerStatus> followers, Numbers recor
     /** The numbers of the last records that members have. */
     record Numbers(long receivedByMajority, long syncedLocally, List<Copy> copies) {}
 
-    /** The numbers of the last records that one other voter has. */
+    /** The numbers of the last records that one other voter has, which answers. */
     record Copy(long received, long synced) {}
 }

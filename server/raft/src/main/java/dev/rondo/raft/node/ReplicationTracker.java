@@ -39,7 +39,8 @@ final class ReplicationTracker {
         List<FollowerStatus> followers = group.followers();
         List<Replication.Copy> copies = new ArrayList<>(followers.size());
         for (FollowerStatus each : followers) {
-            if (each.isVoter()) { // a learner can't be elected, so its copy does not protect a record
+            // A learner can't be elected, and a silent voter may be gone. So their copies don't protect a record.
+            if (each.isVoter() && each.isAnswering()) {
                 copies.add(new Replication.Copy(recordAt(each.receivedIndex()), recordAt(each.syncedIndex())));
             }
         }

@@ -16,7 +16,7 @@ public record LogProgress(GroupLog log, CommitMode commits) implements WriteProg
     @Override
     public @Nullable WriteProgress writesSoFar() {
         LeaderTerm term = log.term();
-        return term == null ? null : new UpToRecord(term, term.proposed());
+        return term == null ? null : new UpToRecord(term, log.lastWriteOf(term));
     }
 
     private record UpToRecord(LeaderTerm term, long record) implements WriteProgress {

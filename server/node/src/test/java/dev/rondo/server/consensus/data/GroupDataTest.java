@@ -186,7 +186,7 @@ class GroupDataTest {
         List<WriteProgress> writes = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             primary.run(0, "INCR counter");
-            writes.add(requireNonNull(new LogProgress(primary.log(), primary.data.commits()).writesSoFar()));
+            writes.add(writesSoFar(primary));
             group.pass(Duration.ofMillis(1));
         }
 
@@ -195,6 +195,36 @@ class GroupDataTest {
                 writes.stream().map(WriteProgress::replicasThatReceived).toList());
         group.pass(Duration.ofMillis(4));
         assertEquals(2, writes.get(1).replicasThatReceived());
+    }
+
+    @Test
+    void waitCountsAReplicaThatLacksOnlyDigestsOfTheScrub() {
+        Node primary = start("async");
+        group.until(() -> writesSoFar(primary).replicasThatSynced() == 2);
+        primary.isCutOff = true;
+
+        long offset = primary.log().offset();
+        primary.state().scrub().step(requireNonNull(primary.log().term()));
+        assertEquals(offset + 1, primary.log().offset());
+        assertEquals(2, writesSoFar(primary).replicasThatReceived());
+
+        new ScriptRecorder(primary.log(), () -> false).flushed();
+        assertEquals(0, writesSoFar(primary).replicasThatReceived());
+    }
+
+    @Test
+    void waitDoesNotCountAReplicaThatIsGone() {
+        Node primary = start("async");
+        group.until(() -> writesSoFar(primary).replicasThatSynced() == 2);
+
+        group.replicas().get(0).isCutOff = true;
+
+        group.until(() -> writesSoFar(primary).replicasThatReceived() == 1);
+        assertEquals(1, writesSoFar(primary).replicasThatSynced());
+    }
+
+    private static WriteProgress writesSoFar(Node primary) {
+        return requireNonNull(new LogProgress(primary.log(), primary.data.commits()).writesSoFar());
     }
 
     @Test

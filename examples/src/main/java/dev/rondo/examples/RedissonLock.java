@@ -31,6 +31,8 @@ public final class RedissonLock {
                 .addNodeAddress("redis://" + (args.length > 0 ? args[0] : "127.0.0.1:7001"))
                 // Redisson loses its subscriptions to shard channels when slots move. Locks would use them.
                 .setShardedSubscriptionMode(ShardedSubscriptionMode.OFF)
+                .setMasterConnectionMinimumIdleSize(1) // a new node is used once these connections are open
+                .setSlaveConnectionMinimumIdleSize(1)
                 .setScanInterval(1000); // how often it asks for the nodes of the slots, in milliseconds
         RedissonClient redisson = Redisson.create(config);
         try {

@@ -41,6 +41,8 @@ public final class RedissonUses implements Use.Library {
         if (hasSettings) {
             config.useClusterServers()
                     .setShardedSubscriptionMode(ShardedSubscriptionMode.OFF)
+                    .setMasterConnectionMinimumIdleSize(1)
+                    .setSlaveConnectionMinimumIdleSize(1)
                     .setScanInterval(1000);
         }
         RedissonClient redis = Redisson.create(config);

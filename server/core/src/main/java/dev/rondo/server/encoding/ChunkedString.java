@@ -183,8 +183,18 @@ public final class ChunkedString extends StringBytes {
 
     @Override
     public void reply(ReplyWriter reply, int from, int to) {
-        boolean shares = to - from > MAX_SMALL_BYTES && reply.isReferring();
-        reply.beginBulk(to - from, shares ? 0 : to - from);
+        reply.beginBulk(to - from, shares(reply, to - from) ? 0 : to - from);
+        writeRaw(reply, from, to);
+        reply.endBulk();
+    }
+
+    private static boolean shares(ReplyWriter reply, int bytes) {
+        return bytes > MAX_SMALL_BYTES && reply.isReferring();
+    }
+
+    /** Writes the bytes of a range without a header. A referring writer shares the chunks of a long range. */
+    public void writeRaw(ReplyWriter reply, int from, int to) {
+        boolean shares = shares(reply, to - from);
         for (int at = from, count; at < to && !reply.isCut(); at += count) {
             count = runAt(at, to);
             int chunk = chunkAt(at);
@@ -195,7 +205,6 @@ public final class ChunkedString extends StringBytes {
                 reply.raw(chunks[chunk], offsetAt(at), count);
             }
         }
-        reply.endBulk();
     }
 
     /**

@@ -167,14 +167,17 @@ public final class RequestDecoder {
         }
         to.array(expectedArguments);
         for (int i = 0; i < argumentCount; i++) {
-            StringBytes argument = value.bytesOf(arguments[i]);
-            argument.reply(to, 0, argument.length());
+            if (arguments[i] == null) {
+                value.bytes().reply(to, 0, value.bytes().length());
+            } else {
+                to.bulk(arguments[i]);
+            }
         }
         if (bulkLength != NONE) {
             to.raw(Ascii.bytes("$" + bulkLength + "\r\n"));
         }
         if (pieces != null) {
-            pieces.forEachRun(to::raw);
+            pieces.writeRaw(to, 0, pieces.length());
         }
         rewind(position);
     }

@@ -45,6 +45,19 @@ class RequestDecoderTest {
     }
 
     @Test
+    void aLargeIncompleteRequestIsGivenBackWithoutACopy() throws ProtocolException {
+        String large = "0123456789".repeat(100_000);
+        String beginning = "*4\r\n$5\r\nRPUSH\r\n$1\r\nk\r\n$1000000\r\n" + large + "\r\n$2000000\r\n" + large;
+        assertEquals(List.of(), decode(beginning));
+        ReplyWriter back = ReplyWriter.referring(16);
+
+        decoder.takeIncomplete(back);
+
+        assertArrayEquals(Ascii.bytes(beginning), back.toByteArray());
+        assertTrue(back.copiedBytes() < 2 * ReplyWriter.LARGE_BYTES, () -> back.copiedBytes() + " bytes");
+    }
+
+    @Test
     void emptyArraysAndLinesAreNoRequests() throws ProtocolException {
         assertEquals(List.of(List.of("PING")), decode("*0\r\n*-1\r\n\r\n\n  \r\n*1\r\n$4\r\nPING\r\n"));
     }

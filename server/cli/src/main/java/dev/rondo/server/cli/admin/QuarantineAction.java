@@ -24,6 +24,9 @@ final class QuarantineAction {
     /** In a line of CLUSTER NODES. */
     private static final int FIELDS_BEFORE_SLOTS = 8;
 
+    /** A change of the primary breaks a WATCH too. */
+    private static final int RELEASE_ATTEMPTS = 3;
+
     private final PrintStream out;
     private final boolean releases;
     private long keys;
@@ -101,13 +104,12 @@ final class QuarantineAction {
     }
 
     private void visit(RespClient server, String database, byte[] key) throws IOException {
-        server.await(server.send(Ascii.bytes("WATCH"), key));
-        QuarantinedValue value = read(server, key);
+        QuarantinedValue value = watch(server, key);
         if (value != null) {
             keys++;
             out.println(quoted(key) + " in database " + database + ": " + Ascii.quoted(Ascii.bytes(value.reason())));
             print(value);
-            String failure = releases ? release(server, key, value.last()) : null;
+            String failure = releases ? release(server, key, value) : null;
             if (failure != null) {
                 failures++;
                 out.println("  not released: " + failure);
@@ -116,8 +118,9 @@ final class QuarantineAction {
         server.command("UNWATCH");
     }
 
-    /** Null if a client has ended the quarantine since the scan. */
-    private static @Nullable QuarantinedValue read(RespClient server, byte[] key) throws IOException {
+    /** Watches a key and reads it. Returns null if a client has ended the quarantine since the scan. */
+    private static @Nullable QuarantinedValue watch(RespClient server, byte[] key) throws IOException {
+        server.await(server.send(Ascii.bytes("WATCH"), key));
         try {
             return server.await(server.send(Ascii.bytes("DUMP"), key)) instanceof byte[] payload
                             && DumpPayload.parse(payload, AllTypes.TYPES) instanceof QuarantinedValue value
@@ -146,11 +149,25 @@ final class QuarantineAction {
     }
 
     /** Returns why the key stays as it is; null if it is released. */
-    private static @Nullable String release(RespClient server, byte[] key, QuarantinedValue.LastState last)
+    private static @Nullable String release(RespClient server, byte[] key, QuarantinedValue watched)
             throws IOException {
-        if (last.existed() && last.payload().length == 0) {
-            return "its last value was not kept";
+        QuarantinedValue value = watched;
+        for (int i = 0; value != null && i < RELEASE_ATTEMPTS; i++) {
+            if (value.last().existed() && value.last().payload().length == 0) {
+                return "its last value was not kept";
+            }
+            Object replies = restore(server, key, value.last());
+            if (replies != null) {
+                return Replies.list(replies).get(0) instanceof String reply && !reply.equals("OK") ? reply : null;
+            }
+            value = watch(server, key);
         }
+        return value == null ? "a client has just changed it" : "it or its primary keeps changing";
+    }
+
+    /** Gives a watched key its last state. Returns the reply of EXEC, which is null if the watch is broken. */
+    private static @Nullable Object restore(RespClient server, byte[] key, QuarantinedValue.LastState last)
+            throws IOException {
         byte[] expiry = Ascii.decimal(Math.max(0, last.expireAtMs()));
         server.command("MULTI");
         server.await(
@@ -163,10 +180,6 @@ final class QuarantineAction {
                                 Ascii.bytes("REPLACE"),
                                 Ascii.bytes("ABSTTL"))
                         : server.send(Ascii.bytes("DEL"), key));
-        Object replies = server.command("EXEC");
-        if (replies == null) {
-            return "a client has just changed it";
-        }
-        return Replies.list(replies).get(0) instanceof String reply && !reply.equals("OK") ? reply : null;
+        return server.command("EXEC");
     }
 }

@@ -108,7 +108,7 @@ public final class GroupLog {
         return tailTerm;
     }
 
-    /** No record of a term after this one has changed a key or a script. Digests and repairs may follow. */
+    /** No record of a term after this one has changed a key. */
     long lastWriteOf(LeaderTerm of) {
         Proposal last = lastWrite;
         return last != null && last.term == of ? last.number : of.proposed();
@@ -238,21 +238,11 @@ public final class GroupLog {
 
     /** Appends the record in a writer, which {@link LogRecord#begin} has begun, unless its term is over. */
     void append(LeaderTerm ofRecord, RecordWriter record) {
-        append(ofRecord, record, proposal -> {});
-    }
-
-    /** The same for a record that a client has caused. WAIT waits for it. */
-    void appendWrite(LeaderTerm ofRecord, RecordWriter record) {
-        append(ofRecord, record, proposal -> lastWrite = proposal);
-    }
-
-    private void append(LeaderTerm ofRecord, RecordWriter record, Consumer<Proposal> whenProposed) {
         int sizeBytes = record.contentBytes();
         byte[] entry = sizeBytes > MAX_BATCHED_BYTES ? Records.entryOf(sizeBytes, record::copyContent) : null;
         synchronized (this) {
-            Proposal proposal = term == ofRecord ? propose(sizeBytes, record::copyContent, entry) : null;
-            if (proposal != null) {
-                whenProposed.accept(proposal);
+            if (term == ofRecord) {
+                propose(sizeBytes, record::copyContent, entry);
             }
         }
     }

@@ -208,7 +208,7 @@ class GroupDataTest {
         assertEquals(offset + 1, primary.log().offset());
         assertEquals(2, writesSoFar(primary).replicasThatReceived());
 
-        new ScriptRecorder(primary.log(), () -> false).flushed();
+        primary.run(0, "INCR counter");
         assertEquals(0, writesSoFar(primary).replicasThatReceived());
     }
 

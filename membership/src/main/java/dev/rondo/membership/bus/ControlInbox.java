@@ -17,9 +17,10 @@ import org.jspecify.annotations.Nullable;
  * inbox cannot grow, however fast the other nodes send. Thread-safe: the threads of the bus put, the
  * membership thread takes.
  *
- * <p>It drops a table from a node outside the view, or from an earlier view. Such a table can wait in a socket until a
- * split ends. Its epoch may be the highest, and it may give this node the slots of a primary on its own side. If a
- * table arrives before the view that adds its sender, the coordinator repeats it.
+ * <p>It drops a published table from a node outside the view, or from an earlier view. Such a table can wait in a
+ * socket until a split ends. Its epoch may be the highest, and it may give this node the slots of a primary on its own
+ * side. If a table arrives before the view that adds its sender, the coordinator repeats it. A table in the answer to
+ * a membership check is taken from any node, because this node asks when its view may be wrong.
  */
 final class ControlInbox implements Bus.Listener {
 

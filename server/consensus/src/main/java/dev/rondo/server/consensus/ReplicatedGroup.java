@@ -235,6 +235,11 @@ final class ReplicatedGroup implements Group {
     }
 
     @Override
+    public boolean isSwitching() {
+        return primarySwitch.isUnderWay();
+    }
+
+    @Override
     public boolean canSwitch() {
         return switchRefusal() == null;
     }
@@ -243,7 +248,7 @@ final class ReplicatedGroup implements Group {
         if (!isPrimary()) {
             return "This node is not the primary.";
         }
-        if (primarySwitch.isUnderWay()) {
+        if (isSwitching()) {
             return "A switch is under way.";
         }
         return inSyncReplicas() == 0 ? "No replica is in sync." : null;

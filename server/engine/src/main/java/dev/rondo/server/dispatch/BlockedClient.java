@@ -145,6 +145,11 @@ final class BlockedClient implements KeyWaiter, Blocked {
     }
 
     @Override
+    public void demoted() {
+        home().refuseWrite(this);
+    }
+
+    @Override
     public boolean unblock(boolean withError) {
         return home.unblock(this, withError);
     }

@@ -40,6 +40,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,11 +133,12 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         return (Dispatcher) client.home();
     }
 
-    /** Ends BLPOP and its like with an error, because the server has become a replica. Any thread may call it. */
-    public static void unblockWriters(Node node) {
+    /** Ends BLPOP, WAIT and their like with an error, because the node has become a replica. Thread-safe. */
+    public static void unblockWriters(Node node, Predicate<Client> chosen) {
         for (Client client : node.clients().all()) {
-            if (client.blocking().current() instanceof BlockedClient blocked) {
-                blocked.home().refuseWrite(blocked);
+            Blocked blocked = client.blocking().current();
+            if (blocked != null && chosen.test(client)) {
+                blocked.demoted();
             }
         }
     }

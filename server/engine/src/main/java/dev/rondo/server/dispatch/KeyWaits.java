@@ -115,10 +115,7 @@ final class KeyWaits {
     /** Ends a wait that would write, because the server has become a replica. Thread-safe. */
     void refuseWrite(BlockedClient blocked) {
         if (blocked.spec().is(Flag.WRITE)) {
-            end(
-                    blocked,
-                    late -> late.error(
-                            "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)"));
+            end(blocked, late -> late.error(Blocked.DEMOTED));
         }
     }
 

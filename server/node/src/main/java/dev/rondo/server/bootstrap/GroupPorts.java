@@ -55,7 +55,7 @@ final class GroupPorts implements ClientPorts {
         this.config = node.config;
         this.housekeeping = node.core.housekeeping;
         this.relay = new RelayService(parts, group, node.cluster.transport());
-        this.role = new RoleCommands(group, relay, primaryRole);
+        this.role = new RoleCommands(group, primaryRole);
     }
 
     @Override

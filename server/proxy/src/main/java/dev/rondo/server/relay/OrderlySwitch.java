@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>It tells the other nodes, so that the next primary raises its {@link SwitchBarrier}.
- *   <li>It halts the epoch, and waits until no request runs and a majority has all writes.
+ *   <li>It halts the epoch, and waits until no request of its clients runs and a majority has all writes.
  *   <li>The group transfers the leadership.
  *   <li>It gives each session to the node with the client's socket, and tells the others how many to await.
  * </ol>

@@ -7,6 +7,7 @@ import dev.rondo.membership.Identity;
 import dev.rondo.membership.Member;
 import dev.rondo.membership.bus.RateLimitedWarning;
 import dev.rondo.server.commit.WriteProgress;
+import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
@@ -71,8 +72,18 @@ public final class RelayService {
         listener.executors().forEach(loop -> loops.put(loop, new LoopClients(parts, loop)));
         links.accept(listener, caller -> refusalOf(caller, listener), this::accept);
         group.whenChanged(router::refresh);
+        group.whenChanged(this::unblockLocalClients);
         group.drainBy(new OrderlySwitch(parts, group, writes, messages, node.config(), List.copyOf(loops.values())));
         router.refresh();
+    }
+
+    /** Other clients move or close when the node ceases to be the primary. A local one stays, and would hang. */
+    private void unblockLocalClients() {
+        if (!group.isPrimary()) {
+            Runnable unblock = () -> Dispatcher.unblockWriters(
+                    parts().node(), client -> client.options().isLocal());
+            Connection.unlessStopped(() -> node.timer().after(0, unblock));
+        }
     }
 
     private RelayParts parts() {
@@ -206,11 +217,6 @@ public final class RelayService {
     }
 
     // ---- state ----
-
-    /** Whether this node hands the role of the primary over. */
-    public boolean isSwitching() {
-        return router.isSwitching();
-    }
 
     /** Why a new client would find no primary, as a sentence; null if it would, perhaps after an orderly switch. */
     public @Nullable String outage() {

@@ -34,13 +34,11 @@ public final class RoleCommands {
     private static final Logger log = LoggerFactory.getLogger(RoleCommands.class);
 
     private final Group group;
-    private final RelayService relay;
     private final PrimaryRole primaryRole;
 
-    public RoleCommands(Group group, RelayService relay, PrimaryRole primaryRole) {
+    public RoleCommands(Group group, PrimaryRole primaryRole) {
         this.primaryRole = primaryRole;
         this.group = group;
-        this.relay = relay;
     }
 
     /** The port for reads from a replica. Without a replica port, the main port leads the reads to the primary. */
@@ -81,7 +79,7 @@ public final class RoleCommands {
     private void failover(Call call) {
         if (call.count() > 1) {
             throw new CommandException(
-                    call.count() == 2 && Arguments.is(call.argument(1), "abort") && !relay.isSwitching()
+                    call.count() == 2 && Arguments.is(call.argument(1), "abort") && !group.isSwitching()
                             ? "ERR No failover in progress."
                             : "ERR FAILOVER takes no options here: the group chooses the replica, and gives up after a few seconds.");
         }
@@ -94,7 +92,7 @@ public final class RoleCommands {
 
     /** Begins to hand the role of the primary over, or throws a {@link CommandException}. */
     public void beginSwitch(Connection client) {
-        if (relay.isSwitching()) {
+        if (group.isSwitching()) {
             throw new CommandException(FAILOVER_IN_PROGRESS);
         }
         if (!group.isPrimary()) {
@@ -115,12 +113,12 @@ public final class RoleCommands {
     public void describe(InfoText text, boolean isAtReplicaPort) {
         Member primary = group.primary();
         if (group.isPrimary() && !isAtReplicaPort) {
-            primaryRole.writeInfo(text, offset(), replicas(), relay.isSwitching());
+            primaryRole.writeInfo(text, offset(), replicas(), group.isSwitching());
         } else {
             describeReplica(text, primary);
             PrimaryRole.writeStream(
                     text,
-                    relay.isSwitching(),
+                    group.isSwitching(),
                     (primary == null ? group.self() : primary).id().hex(),
                     offset());
         }

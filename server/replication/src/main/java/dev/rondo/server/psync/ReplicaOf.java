@@ -104,7 +104,7 @@ public final class ReplicaOf implements AutoCloseable {
         }
         feed.dropAll("this server now follows another one");
         change(call, next);
-        Dispatcher.unblockWriters(parts.node().get());
+        Dispatcher.unblockWriters(parts.node().get(), client -> true);
         log.info("REPLICAOF {}: this server refuses the writes of clients", next.address());
         return true;
     }

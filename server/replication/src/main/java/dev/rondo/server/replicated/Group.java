@@ -49,6 +49,9 @@ public interface Group {
      */
     void whenChanged(Runnable listener);
 
+    /** Whether this node hands the role of the primary over. It is true as soon as {@link #switchPrimary} returns. */
+    boolean isSwitching();
+
     /** Whether this node is the primary, no switch is under way, and a replica could take over. */
     boolean canSwitch();
 

@@ -7,6 +7,9 @@ public interface Blocked {
     /** Error that the client receives if {@code CLIENT UNBLOCK} ends the wait with the option {@code ERROR}. */
     String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
+    /** Error that ends a wait which only a primary can fulfil. */
+    String DEMOTED = "UNBLOCKED force unblock from blocking operation, instance state changed (master -> replica?)";
+
     /** Whether the wait has ended. The reply may still be on its way. */
     boolean isOver();
 
@@ -31,6 +34,9 @@ public interface Blocked {
     default byte @Nullable [][] withdraw() {
         return null;
     }
+
+    /** Ends the wait with {@link #DEMOTED} if a replica can't fulfil it. */
+    default void demoted() {}
 
     /** The memory of the wait, without that of the request. */
     default long memoryBytes() {

@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** WAIT blocks a client until enough replicas have its writes, and WAITAOF until enough disks have them. */
@@ -29,28 +29,30 @@ public final class WaitCommands {
     private static final BlockTimeout TIMEOUT = BlockTimeout.millisecondsAt(arguments -> arguments.length - 1);
 
     /** What a client waits for. */
-    private record Goal(WriteTracker.Writes writes, BooleanSupplier isReached) {}
+    private record Goal(WriteTracker.Writes writes, Supplier<Count> count) {}
+
+    /** The copies at one moment. Their number can fall, so the reply must come from the count that ends the wait. */
+    private record Count(boolean isEnough, Consumer<ReplyWriter> reply) {}
 
     /** A client that waits. */
     private final class Waiter implements Blocked {
         private final Client client;
         private final DeferredCommand late;
         private final Goal goal;
-        private final Consumer<ReplyWriter> answer;
         private final long beganAtNs;
         private volatile @Nullable Future<?> alarm;
 
-        Waiter(Client client, DeferredCommand late, Goal goal, Consumer<ReplyWriter> answer) {
+        Waiter(Client client, DeferredCommand late, Goal goal) {
             this.client = client;
             this.late = late;
             this.goal = goal;
-            this.answer = answer;
             this.beganAtNs = client.connection().runtime().nanoTime();
         }
 
         void finishIfSatisfied() {
-            if (goal.isReached.getAsBoolean()) {
-                end(answer);
+            Count count = goal.count.get();
+            if (count.isEnough) {
+                end(count.reply);
             }
         }
 
@@ -99,8 +101,13 @@ public final class WaitCommands {
         }
 
         @Override
+        public void demoted() {
+            end(reply -> reply.error(DEMOTED));
+        }
+
+        @Override
         public boolean unblock(boolean withError) {
-            return end(withError ? reply -> reply.error(Blocked.UNBLOCKED) : answer);
+            return end(withError ? reply -> reply.error(Blocked.UNBLOCKED) : goal.count.get().reply);
         }
     }
 
@@ -145,8 +152,11 @@ public final class WaitCommands {
         WriteTracker.Writes writes = beginWait(call, "WAIT");
         long replicas = call.longArgument(1);
         long timeoutMs = timeoutMs(call.argument(2));
-        Goal goal = new Goal(writes, () -> writes.replicasThatReceived() >= replicas);
-        await(call, goal, timeoutMs, reply -> reply.integer(writes.replicasThatReceived()));
+        Goal goal = new Goal(writes, () -> {
+            int received = writes.replicasThatReceived();
+            return new Count(received >= replicas, reply -> reply.integer(received));
+        });
+        await(call, goal, timeoutMs);
     }
 
     private void awaitFiles(Call call) {
@@ -161,15 +171,16 @@ public final class WaitCommands {
         if (local > 0 && !tracker.hasLog()) {
             throw new CommandException("ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.");
         }
-        Goal goal = new Goal(
-                writes,
-                () -> writes.replicasThatSynced() >= replicas
-                        && (local == 0 || writes.isSyncedLocally() || !tracker.hasLog()));
-        await(call, goal, timeoutMs, reply -> {
-            reply.array(2);
-            reply.integer(writes.isSyncedLocally() ? 1 : 0);
-            reply.integer(writes.replicasThatSynced());
+        Goal goal = new Goal(writes, () -> {
+            int synced = writes.replicasThatSynced();
+            boolean isSyncedLocally = writes.isSyncedLocally();
+            return new Count(synced >= replicas && (local == 0 || isSyncedLocally || !tracker.hasLog()), reply -> {
+                reply.array(2);
+                reply.integer(isSyncedLocally ? 1 : 0);
+                reply.integer(synced);
+            });
         });
+        await(call, goal, timeoutMs);
     }
 
     private static long timeoutMs(byte[] text) {
@@ -181,18 +192,19 @@ public final class WaitCommands {
         return timeoutMs;
     }
 
-    private void await(Call call, Goal goal, long timeoutMs, Consumer<ReplyWriter> answer) {
+    private void await(Call call, Goal goal, long timeoutMs) {
         Client client = Client.of(call);
-        if (goal.isReached.getAsBoolean() || !call.mayWait()) {
-            answer.accept(call.reply());
+        Count count = goal.count.get();
+        if (count.isEnough || !call.mayWait()) {
+            count.reply.accept(call.reply());
             return;
         }
-        Waiter waiter = new Waiter(client, call.deferReply(), goal, answer);
+        Waiter waiter = new Waiter(client, call.deferReply(), goal);
         client.connection().block(waiter::leave);
         client.blocking().begin(waiter);
         if (timeoutMs > 0) {
             waiter.alarm =
-                    client.connection().loop().schedule(() -> waiter.end(answer), timeoutMs, TimeUnit.MILLISECONDS);
+                    client.connection().loop().schedule(() -> waiter.unblock(false), timeoutMs, TimeUnit.MILLISECONDS);
         }
         waiters.put(client, waiter);
         waiter.finishIfSatisfied(); // an acknowledgement may have come before the waiter was added

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the clients of a replicated server meet when its primary changes or is out of reach. */
 class ChangeOfPrimaryTest {
@@ -163,6 +164,36 @@ class ChangeOfPrimaryTest {
         assertEquals(OK, admin.command("CONFIG", "SET", "shutdown-timeout", "10"));
         assertEquals(OK, admin.command("FAILOVER"));
         group.eventually(ofSeconds(5), () -> group.info(primary, "role").equals("slave"));
+    }
+
+    @Test
+    void aSwitchIsInProgressAsSoonAsFailoverHasAnswered() {
+        start(Mode.ASYNC);
+        RespConnection admin = run(group.connect(primary), "RONDO LOCAL");
+
+        admin.sendRaw("FAILOVER\r\nFAILOVER\r\nINFO replication\r\n");
+
+        assertEquals(OK, admin.read());
+        assertError("ERR FAILOVER already in progress", admin.read());
+        assertTrue(admin.read().asText().contains("master_failover_state:failover-in-progress"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLocalClientThatWaitsForThePrimaryIsUnblockedWhenItsNodeLosesTheRole(boolean isOrderly) {
+        start(Mode.ASYNC);
+        List<RespConnection> clients = List.of(local(group, primary), local(group, primary));
+        clients.get(0).sendRaw("BLPOP jobs 0\r\n");
+        clients.get(1).sendRaw("WAIT 3 0\r\n");
+        group.sleep(ofMillis(100));
+
+        if (isOrderly) {
+            run(group.connect(replica), "FAILOVER");
+        } else {
+            group.others(primary).forEach(Machine::kill);
+        }
+
+        clients.forEach(client -> assertError("UNBLOCKED force unblock", client.read()));
     }
 
     @Test

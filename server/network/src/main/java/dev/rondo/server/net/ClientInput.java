@@ -169,7 +169,11 @@ final class ClientInput {
 
     /** Processes new input, or keeps it for later. */
     private void take(byte[] input, int length) {
-        if (connection.isClosing() || isCutOff) {
+        if (connection.isClosing()) {
+            connection.lingerOnClose();
+            return;
+        }
+        if (isCutOff) {
             return;
         }
         if (mustWait() || !waiting.isEmpty()) {

@@ -677,12 +677,19 @@ public final class Connection extends ChannelInboundHandlerAdapter {
             }
             return;
         }
-        if (input.isCutOff() && context.pipeline().get(LingeringClose.class) == null) {
-            context.pipeline().addFirst(new LingeringClose(listener::isFinishing)); // the client may send more
+        if (input.isCutOff() || input.waitingBytes() > 0) {
+            lingerOnClose();
         }
         input.updateReading();
         if (!output.hasHeld()) { // otherwise releaseHeld closes once that has been sent
             output.closeWhenSent();
+        }
+    }
+
+    /** Says that the client of a closing connection may send more. That must not destroy its last replies. */
+    void lingerOnClose() {
+        if (!isAborted && context.pipeline().get(LingeringClose.class) == null) {
+            context.pipeline().addFirst(new LingeringClose(listener::isFinishing));
         }
     }
 

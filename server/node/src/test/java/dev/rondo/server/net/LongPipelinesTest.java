@@ -96,6 +96,8 @@ class LongPipelinesTest {
 
         assertEquals(large, client.read());
         assertEquals("OK", client.read());
+        assertTrue(client.isClosedByServer());
+        sendEchoes(); // a closed socket would answer with a reset, which destroys replies on their way
     }
 
     @Test

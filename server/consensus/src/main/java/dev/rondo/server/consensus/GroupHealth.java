@@ -68,7 +68,11 @@ final class GroupHealth {
             return sentence(incomplete, "lack members", "A replica is absent or catches up.");
         }
         int moving = movingGroups(statuses);
-        return moving == 0 ? null : sentence(moving, "move to other nodes", "A node joins or leaves the group.");
+        if (moving > 0) {
+            return sentence(moving, "move to other nodes", "A node joins or leaves the group.");
+        }
+        long handovers = plans.groupsToHandOver(statuses);
+        return handovers == 0 ? null : sentence(handovers, "get another leader", "The group gets another primary.");
     }
 
     private String sentence(long groups, String predicate, String ofOneGroup) {

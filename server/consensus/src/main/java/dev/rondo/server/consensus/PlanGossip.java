@@ -211,6 +211,18 @@ final class PlanGossip {
         }
     }
 
+    /** The number of groups that will get another leader, also by a plan that is not made yet. All must have one. */
+    long groupsToHandOver(List<GroupStatus> statuses) {
+        GroupPlan last = newest;
+        GroupPlan next = scheme.nextPlan(last, statuses, nodes(last, statuses), wantedVoters());
+        return IntStream.range(0, statuses.size())
+                .filter(group -> {
+                    long leader = statuses.get(group).voters().get(0);
+                    return scheme.goal(next, leader).voters(group).indexOf(leader) > 0;
+                })
+                .count();
+    }
+
     private long awaitingGroups(List<GroupStatus> statuses) {
         long groups = 0;
         for (int group = 0; group < statuses.size(); group++) {

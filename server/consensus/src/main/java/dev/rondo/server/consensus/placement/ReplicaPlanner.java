@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Otherwise an absent voter stays. But a group of four or six drops an overdue one, which lowers its quorum.
  * </ul>
  *
- * <p>The plan chooses no leader, because each switch closes the connections of all clients.
+ * <p>The plan chooses no leader, because each switch pauses all clients.
  */
 public final class ReplicaPlanner {
     private ReplicaPlanner() {}

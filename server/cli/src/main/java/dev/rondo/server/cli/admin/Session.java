@@ -58,6 +58,11 @@ final class Session implements AutoCloseable {
         return connect(address, false);
     }
 
+    /** Opens a connection to the address in a MOVED reply, whose host can be empty. The caller must close it. */
+    RespClient connectRedirected(String node) throws IOException {
+        return connect(node.startsWith(":") ? address.substring(0, address.lastIndexOf(':')) + node : node);
+    }
+
     private RespClient connect(String node, boolean isLocal) throws IOException {
         HostPort to;
         try {

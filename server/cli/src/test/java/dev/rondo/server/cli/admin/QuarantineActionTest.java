@@ -1,6 +1,7 @@
 package dev.rondo.server.cli.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,8 +16,6 @@ import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,17 +51,42 @@ class QuarantineActionTest {
     @Tag("slow")
     void inAShardedClusterItCoversTheSlotsOfAllNodes() throws Exception {
         try (LocalCluster cluster = LocalCluster.start(3, "commit-mode raft", "cluster-databases 2")) {
-            List<String> keys = IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();
-            for (String key : keys) {
-                try (WireClient client = WireClient.to(cluster.primaryOf(key).port())) {
-                    client.call("SELECT", "1");
-                    quarantine(client, key, LastState.MISSING);
-                }
-            }
+            quarantineKeys(cluster, 20);
             RondoServer node = cluster.nodes().get(0);
             admin(node, "", 0, "\"key7\" in database 1", "Quarantined keys: 20");
             admin(node, " --release key1*", 0, "Released keys: 11");
             admin(node, "", 0, "Quarantined keys: 9");
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void itMissesNoKeyWhoseSlotMovesMeanwhile() throws Exception {
+        try (LocalCluster cluster = LocalCluster.start(1, "cluster-databases 2")) {
+            quarantineKeys(cluster, 50);
+            RondoServer node = cluster.nodes().get(0);
+            ByteArrayOutputStream growsCluster = new ByteArrayOutputStream() {
+                @Override
+                public synchronized void write(byte[] bytes, int offset, int length) {
+                    if (size() == 0) {
+                        assertDoesNotThrow(cluster::add);
+                    }
+                    super.write(bytes, offset, length);
+                }
+            };
+
+            admin(node, growsCluster, " --release *", 0, "Released keys: 50");
+
+            admin(node, "", 0, "Quarantined keys: 0");
+        }
+    }
+
+    private static void quarantineKeys(LocalCluster cluster, int count) {
+        for (int i = 0; i < count; i++) {
+            try (WireClient client = WireClient.to(cluster.primaryOf("key" + i).port())) {
+                client.call("SELECT", Integer.toString(i % 2));
+                quarantine(client, "key" + i, LastState.MISSING);
+            }
         }
     }
 
@@ -73,8 +97,13 @@ class QuarantineActionTest {
     }
 
     private static void admin(RondoServer node, String options, int exitCode, String... expected) throws Exception {
+        admin(node, new ByteArrayOutputStream(), options, exitCode, expected);
+    }
+
+    private static void admin(
+            RondoServer node, ByteArrayOutputStream bytes, String options, int exitCode, String... expected)
+            throws Exception {
         String line = "--node 127.0.0.1:" + node.port() + " quarantine" + options;
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, UTF_8);
         int actual = Admin.run(new CommandLine(Admin.spec()).parseArgs(line.split(" ")), out, out);
         String output = bytes.toString(UTF_8);

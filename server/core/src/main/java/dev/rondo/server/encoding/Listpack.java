@@ -270,6 +270,12 @@ public final class Listpack implements Packable {
         insert(end, value);
     }
 
+    public void append(long value) {
+        int room = shift(end, end, encodedLength(value)); // may replace the array
+        write(bytes, room, value);
+        count++;
+    }
+
     /** Inserts a value before the element {@code at}. */
     public void insertBefore(int at, byte[] value) {
         insert(at, value);
@@ -283,11 +289,21 @@ public final class Listpack implements Packable {
 
     /** Replaces the element {@code at}. Other elements move only if the new one has another size. */
     public void replace(int at, byte[] value) {
-        int behind = behind(at);
-        int length = encodedLength(value);
-        own(length);
-        int room = length == behind - at ? at : shift(at, behind, length);
+        int room = resize(at, encodedLength(value)); // may replace the array
         write(bytes, room, value);
+    }
+
+    /** The same for an integer. */
+    public void replace(int at, long value) {
+        int room = resize(at, encodedLength(value));
+        write(bytes, room, value);
+    }
+
+    /** Gives the element {@code at} a new length, and returns its start. */
+    private int resize(int at, int length) {
+        int behind = behind(at);
+        own(length);
+        return length == behind - at ? at : shift(at, behind, length);
     }
 
     /** Removes {@code elements} elements, starting with the one at {@code at}. Returns the element that follows. */

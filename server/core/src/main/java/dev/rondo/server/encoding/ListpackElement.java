@@ -200,6 +200,12 @@ public final class ListpackElement {
         return data + backLengthBytes(data);
     }
 
+    /** The same for an integer. */
+    static int encodedLength(long value) {
+        int data = integerBytes(value);
+        return data + backLengthBytes(data);
+    }
+
     private static int stringBytes(int length) {
         if (length < 64) {
             return 1 + length;

@@ -41,6 +41,19 @@ class ListpackTest {
         }
     }
 
+    @Property
+    void anIntegerIsStoredLikeItsText(@ForAll long first, @ForAll long second) {
+        Listpack ofTexts = new Listpack();
+        ofTexts.append(Ascii.decimal(second));
+        ofTexts.append(Ascii.decimal(first));
+        Listpack ofIntegers = new Listpack();
+        ofIntegers.append(first);
+        ofIntegers.append(first);
+        ofIntegers.replace(ofIntegers.first(), second);
+
+        assertArrayEquals(ofTexts.toByteArray(), ofIntegers.toByteArray());
+    }
+
     @Property(tries = 300)
     void behavesLikeAList(@ForAll long seed) {
         Random random = new Random(seed);

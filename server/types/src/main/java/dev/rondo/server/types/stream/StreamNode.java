@@ -2,7 +2,6 @@ package dev.rondo.server.types.stream;
 
 import dev.rondo.server.encoding.ElementVisitor;
 import dev.rondo.server.encoding.Listpack;
-import dev.rondo.server.resp.Ascii;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,9 +37,6 @@ final class StreamNode {
     /** The elements at the start of a node: numbers of entries, deleted entries and fields. */
     private static final int NODE_HEAD = 3;
 
-    private static final byte[] ZERO = {'0'};
-    private static final byte[] ONE = {'1'};
-
     private final StreamId id;
     private final int headFields;
     private Listpack pack;
@@ -50,13 +46,13 @@ final class StreamNode {
         this.id = id;
         headFields = (arguments.length - from) / 2;
         pack = new Listpack();
-        pack.append(ONE);
-        pack.append(ZERO);
-        pack.append(Ascii.decimal(headFields));
+        pack.append(1);
+        pack.append(0);
+        pack.append(headFields);
         for (int i = from; i < arguments.length; i += 2) {
             pack.append(arguments[i]);
         }
-        pack.append(ZERO);
+        pack.append(0);
         append(id, arguments, from, true);
     }
 
@@ -294,11 +290,11 @@ final class StreamNode {
 
     private void append(StreamId entryId, byte[][] arguments, int from, boolean same) {
         int fields = (arguments.length - from) / 2;
-        pack.append(Ascii.decimal(same ? SAME_FIELDS : 0));
-        pack.append(Ascii.decimal(entryId.ms() - id.ms()));
-        pack.append(Ascii.decimal(entryId.sequence() - id.sequence()));
+        pack.append(same ? SAME_FIELDS : 0);
+        pack.append(entryId.ms() - id.ms());
+        pack.append(entryId.sequence() - id.sequence());
         if (!same) {
-            pack.append(Ascii.decimal(fields));
+            pack.append(fields);
         }
         for (int i = from; i < arguments.length; i += 2) {
             if (!same) {
@@ -306,13 +302,13 @@ final class StreamNode {
             }
             pack.append(arguments[i + 1]);
         }
-        pack.append(Ascii.decimal(ENTRY_HEAD + (same ? fields : 1L + 2L * fields)));
+        pack.append(ENTRY_HEAD + (same ? fields : 1L + 2L * fields));
     }
 
     /** Marks entries as deleted. They must be in their order, and not deleted yet. */
     void delete(int... entries) {
         for (int i = entries.length - 1; i >= 0; i--) { // restored flags can shrink, and move what follows them
-            pack.replace(entries[i], Ascii.decimal(flags(entries[i]) | DELETED));
+            pack.replace(entries[i], flags(entries[i]) | DELETED);
         }
         count(-entries.length, entries.length);
     }
@@ -331,8 +327,8 @@ final class StreamNode {
 
     private void count(int moreLive, int moreDeleted) {
         int liveAt = pack.first();
-        pack.replace(liveAt, Ascii.decimal(pack.toLong(liveAt) + moreLive));
+        pack.replace(liveAt, pack.toLong(liveAt) + moreLive);
         int deletedAt = pack.next(pack.first());
-        pack.replace(deletedAt, Ascii.decimal(pack.toLong(deletedAt) + moreDeleted));
+        pack.replace(deletedAt, pack.toLong(deletedAt) + moreDeleted);
     }
 }

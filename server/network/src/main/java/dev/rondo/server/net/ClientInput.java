@@ -230,6 +230,9 @@ final class ClientInput {
                 goesOn = answer(batch, reply);
                 batches++;
             }
+            if (connection.isClosing() && decoder.position() < limit) {
+                connection.lingerOnClose();
+            }
         } catch (ProtocolException e) {
             refuse(e, reply);
         } finally {

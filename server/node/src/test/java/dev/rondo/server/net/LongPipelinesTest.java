@@ -101,6 +101,16 @@ class LongPipelinesTest {
     }
 
     @Test
+    void requestsRightBehindQuitCauseNoReset() {
+        client.sendRaw(Ascii.bytes("PING\r\nQUIT\r\nPING\r\n"));
+
+        assertEquals("PONG", client.read());
+        assertEquals("OK", client.read());
+        assertTrue(client.isClosedByServer());
+        sendEchoes();
+    }
+
+    @Test
     void aClientThatReadsIsOnlySlowedDownAtTheLimit() {
         assertEquals("OK", admin.call("CONFIG", "SET", "client-query-buffer-limit", "1mb"));
         CompletableFuture<Void> sent = CompletableFuture.runAsync(this::sendEchoes);

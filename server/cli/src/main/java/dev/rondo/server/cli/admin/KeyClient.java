@@ -1,9 +1,16 @@
 package dev.rondo.server.cli.admin;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.rondo.server.net.RespClient;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +26,10 @@ final class KeyClient implements AutoCloseable {
 
     private static final Pattern MOVED = Pattern.compile("MOVED \\d+ (\\S+)");
     private static final Pattern TEMPORARY = Pattern.compile("(TRYAGAIN|CLUSTERDOWN) .*");
+    private static final Pattern DATABASE = Pattern.compile("^db(\\d+):", Pattern.MULTILINE);
+    /** In a line of CLUSTER NODES. */
+    private static final int FIELDS_BEFORE_SLOTS = 8;
+
     private static final int MAX_ATTEMPTS = 200;
     private static final long PAUSE_MS = 50;
 
@@ -26,7 +37,7 @@ final class KeyClient implements AutoCloseable {
     private final RespClient named;
     private final Map<String, RespClient> others = new HashMap<>(); // by address
     private RespClient current;
-    private String database = "0";
+    private @Nullable String database; // null until one is selected
 
     KeyClient(Session session) throws IOException {
         this.session = session;
@@ -35,22 +46,44 @@ final class KeyClient implements AutoCloseable {
         named.useBinaryElements();
     }
 
-    /** Selects a database. Returns false if there is none with this number. */
-    boolean select(int number) throws IOException {
-        String text = Integer.toString(number);
-        try {
-            named.command("SELECT", text);
-        } catch (RespClient.ReplyException e) {
-            if ("ERR DB index is out of range".equals(e.getMessage())) {
-                return false;
-            }
-            throw e;
+    boolean isSharded() throws IOException {
+        return text(named, "INFO", "cluster").contains("cluster_enabled:1");
+    }
+
+    /** The databases that have keys on any primary, in ascending order. */
+    Set<Integer> usedDatabases() throws IOException {
+        Set<Integer> used = new TreeSet<>();
+        for (RespClient node : isSharded() ? primaries() : List.of(named)) {
+            DATABASE.matcher(text(node, "INFO", "keyspace"))
+                    .results()
+                    .forEach(found -> used.add(Integer.valueOf(found.group(1))));
         }
+        return used;
+    }
+
+    private List<RespClient> primaries() throws IOException {
+        List<RespClient> primaries = new ArrayList<>();
+        for (String line : text(named, "CLUSTER", "NODES").lines().toList()) {
+            String[] fields = line.split(" ", -1);
+            if (fields.length > FIELDS_BEFORE_SLOTS) {
+                primaries.add(connectionTo(fields[1].substring(0, fields[1].indexOf('@'))));
+            }
+        }
+        return primaries;
+    }
+
+    private static String text(RespClient node, String... request) throws IOException {
+        return Ascii.string((byte[]) requireNonNull(node.command(request)));
+    }
+
+    /** Selects the database of all later steps. */
+    void select(int number) throws IOException {
+        String text = Integer.toString(number);
+        named.command("SELECT", text);
         for (RespClient other : others.values()) {
             other.command("SELECT", text);
         }
         database = text;
-        return true;
     }
 
     /**
@@ -86,7 +119,9 @@ final class KeyClient implements AutoCloseable {
             node = session.connectRedirected(address);
             others.put(address, node);
             node.useBinaryElements();
-            node.command("SELECT", database);
+            if (database != null) {
+                node.command("SELECT", database);
+            }
         }
         return node;
     }

@@ -1,7 +1,5 @@
 package dev.rondo.server.cli.admin;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.datatype.QuarantinedValue;
 import dev.rondo.server.net.RespClient;
@@ -51,12 +49,7 @@ final class QuarantineAction {
     private static void run(Session session, ParseResult options) throws IOException, InterruptedException {
         try (KeyClient client = new KeyClient(session)) {
             QuarantineAction action = new QuarantineAction(client, session.out(), options.hasMatchedOption(RELEASE));
-            String info = client.run(node -> Ascii.string((byte[]) requireNonNull(node.command("INFO", "cluster"))));
-            // A SCAN of each node would miss the slots that move meanwhile.
-            String command = info.contains("cluster_enabled:1") ? "CLUSTERSCAN" : "SCAN";
-            for (int database = 0; client.select(database); database++) {
-                action.scan(command, database, options.matchedOptionValue(RELEASE, "*"));
-            }
+            action.scanDatabases(options.matchedOptionValue(RELEASE, "*"));
             action.finish();
         }
     }
@@ -65,6 +58,20 @@ final class QuarantineAction {
         out.println((releases ? "Released keys: " : "Quarantined keys: ") + (keys - failures));
         if (failures > 0) {
             throw new IOException("some keys were not released; delete them, or restore them from a backup");
+        }
+    }
+
+    /** Asks twice for the databases, since the only keys of one may move while the nodes are asked. */
+    private void scanDatabases(String pattern) throws IOException, InterruptedException {
+        String command = client.isSharded() ? "CLUSTERSCAN" : "SCAN"; // SCAN would miss the slots that move meanwhile
+        Set<Integer> scanned = new HashSet<>();
+        for (int round = 0; round < 2; round++) {
+            for (int database : client.usedDatabases()) {
+                if (scanned.add(database)) {
+                    client.select(database);
+                    scan(command, database, pattern);
+                }
+            }
         }
     }
 

@@ -31,6 +31,7 @@ class QuarantineActionTest {
                 WireClient client = WireClient.to(node.port())) {
             client.call("SELECT", "3");
             client.call("SET", "healthy", "x");
+            assertEquals("OK", client.call("ACL", "SETUSER", "default", "db=3"));
             quarantine(client, "kept\377", new LastState(true, DumpPayload.of(Ascii.bytes("old")), EXPIRY_MS));
             quarantine(client, "new", LastState.MISSING);
             quarantine(client, "large", LastState.LOST);

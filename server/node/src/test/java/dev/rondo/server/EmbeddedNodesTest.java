@@ -1,5 +1,6 @@
 package dev.rondo.server;
 
+import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -7,10 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.Member;
+import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.placement.SlotGroups;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that a program starts inside its own JVM. */
@@ -37,6 +46,20 @@ class EmbeddedNodesTest {
         RondoServerBuilder builder = RondoServer.builder().set("port", "x").set("nonsense", "1");
         String message = assertThrows(StartException.class, builder::start).getMessage();
         assertTrue(message.contains("--port") && message.contains("--nonsense"), message);
+    }
+
+    @Test
+    @Tag("slow")
+    void aRaftClusterHasBalancedItsLeadersWhenItsStartReturns() throws StartException {
+        try (LocalCluster cluster = LocalCluster.start(3, "commit-mode raft")) {
+            SlotTable table = requireNonNull(cluster.nodes().get(0).table());
+            Map<Member, Long> groups = IntStream.range(0, SlotGroups.GROUPS)
+                    .mapToObj(group -> table.primary(group * SlotTable.SLOTS / SlotGroups.GROUPS))
+                    .collect(Collectors.groupingBy(Objects::requireNonNull, Collectors.counting()));
+
+            assertEquals(
+                    List.of(21L, 21L, 22L), groups.values().stream().sorted().toList());
+        }
     }
 
     @Test

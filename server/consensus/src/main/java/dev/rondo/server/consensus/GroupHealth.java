@@ -1,6 +1,7 @@
 package dev.rondo.server.consensus;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.routing.ReplicaSet;
 import dev.rondo.server.consensus.peer.PeerTable;
 import dev.rondo.server.consensus.placement.GroupPlan;
@@ -68,11 +69,13 @@ final class GroupHealth {
             return sentence(incomplete, "lack members", "A replica is absent or catches up.");
         }
         int moving = movingGroups(statuses);
-        if (moving > 0) {
-            return sentence(moving, "move to other nodes", "A node joins or leaves the group.");
-        }
-        long handovers = plans.groupsToHandOver(statuses);
-        return handovers == 0 ? null : sentence(handovers, "get another leader", "The group gets another primary.");
+        return moving == 0 ? null : sentence(moving, "move to other nodes", "A node joins or leaves the group.");
+    }
+
+    /** Says how many leaders in a table will change; null if none will. Too slow for INFO: it runs the planner. */
+    @Nullable String pendingHandovers(SlotTable shown) {
+        long groups = plans.groupsToHandOver(shown);
+        return groups == 0 ? null : groups + " of " + scheme.groups() + " Raft groups get another leader.";
     }
 
     private String sentence(long groups, String predicate, String ofOneGroup) {

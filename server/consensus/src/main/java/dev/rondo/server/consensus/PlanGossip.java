@@ -2,6 +2,7 @@ package dev.rondo.server.consensus;
 
 import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
+import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.consensus.peer.PeerTable;
 import dev.rondo.server.consensus.placement.GroupPlan;
 import dev.rondo.server.consensus.placement.GroupStatus;
@@ -211,16 +212,22 @@ final class PlanGossip {
         }
     }
 
-    /** The number of groups that will get another leader, also by a plan that is not made yet. All must have one. */
-    long groupsToHandOver(List<GroupStatus> statuses) {
+    /** The number of groups whose leader in a table is not that of the next plan. That plan may not be made yet. */
+    long groupsToHandOver(SlotTable shown) {
         GroupPlan last = newest;
+        List<GroupStatus> statuses = peerTable.statuses(SILENT_NS);
         GroupPlan next = scheme.nextPlan(last, statuses, nodes(last, statuses), wantedVoters());
         return IntStream.range(0, statuses.size())
-                .filter(group -> {
-                    long leader = statuses.get(group).voters().get(0);
-                    return scheme.goal(next, leader).voters(group).indexOf(leader) > 0;
-                })
+                .filter(group -> !staysLeader(shown.primary(group * peerTable.slotsPerGroup()), group, next))
                 .count();
+    }
+
+    private boolean staysLeader(@Nullable Member leader, int group, GroupPlan next) {
+        if (leader == null) {
+            return false;
+        }
+        long number = PeerTable.number(leader.id());
+        return scheme.goal(next, number).voters(group).stream().limit(1).allMatch(first -> first == number);
     }
 
     private long awaitingGroups(List<GroupStatus> statuses) {

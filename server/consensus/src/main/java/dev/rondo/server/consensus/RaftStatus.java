@@ -38,7 +38,7 @@ public final class RaftStatus {
                         String.join(",", parts.service.authority().absentVoters()));
                 form.describe(text);
                 text.field("raft_node_id", parts.service.self().id().hex())
-                        .field("raft_pending", requireNonNullElse(pendingWork(), ""));
+                        .field("raft_pending", requireNonNullElse(health.pendingWork(), ""));
                 running.diskReport(parts.databases.memory()).describe(text);
                 running.describe(text);
             }
@@ -63,9 +63,13 @@ public final class RaftStatus {
         }
     }
 
-    /** What the groups of all nodes still wait for, as a sentence; null if each could lose a member now. */
+    /** What the groups of all nodes still wait for, as a sentence; null if they are at rest. */
     @Nullable String pendingWork() {
-        return startup.host() == null ? "The node does not belong to a cluster yet." : health.pendingWork();
+        if (startup.host() == null) {
+            return "The node does not belong to a cluster yet.";
+        }
+        String ofMembers = health.pendingWork();
+        return ofMembers != null ? ofMembers : health.pendingHandovers(parts.service.table());
     }
 
     /** Why this node does not serve all commands, as a sentence; null if it does. */

@@ -77,7 +77,7 @@ final class GroupHost implements AutoCloseable {
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final MemberIdFile identities;
     private final RaftNode node;
-    private final RaftLoop thread;
+    private final RaftLoop raftLoop;
     private final ExecutorService writer;
     private volatile boolean isStuck;
     private final int groupCount;
@@ -133,7 +133,7 @@ final class GroupHost implements AutoCloseable {
                 data.options().withElectionTimeout(electionTimeout),
                 new Environment(store, writer, network, runtime::nanoTime, runtime.newRandom()),
                 data.stateMachine());
-        this.thread = new RaftLoop(runtime, node, loop);
+        this.raftLoop = new RaftLoop(runtime, node, loop);
         this.servedTransfer = node::transfer;
     }
 
@@ -172,7 +172,7 @@ final class GroupHost implements AutoCloseable {
 
     /** Continues the groups: they load their states, and take part in elections. Must be called once. */
     void start() {
-        thread.start();
+        raftLoop.start();
     }
 
     /**
@@ -580,7 +580,7 @@ final class GroupHost implements AutoCloseable {
     @Override
     public void close() {
         disk.stopWaiting();
-        thread.close();
+        raftLoop.close();
         writer.shutdown();
         try {
             if (runtime.await(writer::awaitTermination, TimeUnit.SECONDS.toNanos(WRITE_TIMEOUT_S))) {

@@ -218,7 +218,7 @@ public final class CommandSpec {
         return this;
     }
 
-    /** The index that {@link #stores} has got; otherwise 0. */
+    /** The index that was passed to {@link #stores}; 0 if the command stores no argument. */
     public int storedArgument() {
         return storedArgument;
     }

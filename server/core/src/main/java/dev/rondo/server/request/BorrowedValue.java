@@ -109,7 +109,7 @@ public final class BorrowedValue {
      * Ends this object, and puts a copy into its request. If the heap has no room for that, the request is marked as
      * {@linkplain RequestDecoder#wasSkipped skipped}. Returns the same array, so a pending retry sees either result.
      */
-    public byte[][] wholeRequest(byte[][] arguments) {
+    public byte[][] copyIntoAndEnd(byte[][] arguments) {
         try {
             return fill(arguments);
         } catch (OutOfMemoryError e) { // the free heap is not in one piece

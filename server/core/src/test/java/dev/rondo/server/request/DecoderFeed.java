@@ -33,7 +33,7 @@ final class DecoderFeed {
             check(decoder.position() > before, "no progress");
             check(decoder.position() <= input.length, "position behind the input");
             before = decoder.position();
-            sink.accept(decoder.takeValue().wholeRequest(words));
+            sink.accept(decoder.takeValue().copyIntoAndEnd(words));
         }
         leftover = Arrays.copyOfRange(input, decoder.position(), input.length);
         Arrays.fill(input, (byte) '?'); // a connection reuses its buffer

@@ -255,14 +255,14 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
         }
     }
 
-    /** Leaves the value where it is if the command stores just that, and runs at once. */
+    /** Avoids a copy of the value if the command stores that argument, and is neither queued nor suspended. */
     @Override
     public void request(Connection connection, byte[][] arguments, BorrowedValue value, ReplyWriter reply) {
         CommandSpec spec = commands.find(arguments[0]);
         if (spec == null
                 || spec.storedArgument() != value.index()
                 || Client.of(connection).isInTransaction()) {
-            request(connection, value.wholeRequest(arguments), reply);
+            request(connection, value.copyIntoAndEnd(arguments), reply);
             return;
         }
         borrowed = value;
@@ -272,7 +272,7 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
             borrowed = BorrowedValue.NONE;
         }
         if (connection.isSuspended()) { // the request comes again, when the buffer has other bytes
-            value.wholeRequest(arguments);
+            value.copyIntoAndEnd(arguments);
         }
     }
 

@@ -40,7 +40,7 @@ public interface RequestHandler {
 
     /** The same for a request with a borrowed value. A handler that keeps the request must fill that in. */
     default void request(Connection connection, byte[][] arguments, BorrowedValue value, ReplyWriter reply) {
-        request(connection, value.wholeRequest(arguments), reply);
+        request(connection, value.copyIntoAndEnd(arguments), reply);
     }
 
     /**

@@ -413,8 +413,8 @@ public final class Transport implements AutoCloseable {
     }
 
     /**
-     * The thread that sends and receives the messages of {@link Purpose#CONTROL}. While one of its tasks waits, the
-     * peers hear nothing from this node. That is the truth only if Raft waits, so no other task may.
+     * The event loop of the messages of {@link Purpose#CONTROL}. Raft runs on it too. A task that blocks here stops the
+     * heartbeats, and the peers then suspect this node. So no other work may run on it.
      */
     public ScheduledExecutorService controlLoop() {
         return controlLoop;

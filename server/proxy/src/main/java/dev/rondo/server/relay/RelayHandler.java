@@ -72,7 +72,7 @@ final class RelayHandler implements RequestHandler {
         if (served != null && !served.epoch.isHalted() && router.leads(served.epoch)) {
             dispatcher.request(connection, arguments, value, reply);
         } else {
-            request(connection, value.wholeRequest(arguments), reply);
+            request(connection, value.copyIntoAndEnd(arguments), reply);
         }
     }
 

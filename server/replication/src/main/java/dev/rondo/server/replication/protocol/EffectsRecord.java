@@ -23,7 +23,7 @@ import java.util.List;
  */
 public record EffectsRecord(int slot, long sequence, long version, long nowMs, List<Effect> effects) {
 
-    /** All commands that store a string have SET as their effect. */
+    /** The index of the value in a SET. Only that value is borrowed; the arguments of other effects are copied. */
     private static final int VALUE_OF_SET = 2;
 
     /** Gets the key that {@link #peekKey} finds, with the {@link Effect#keyspace}. */

@@ -510,6 +510,7 @@ public final class ReplicaApplier {
                 invalidateDiverged(state);
                 return false;
             }
+            // Effects holds only one borrowed value, so a record with several effects copies its values.
             applied.add(effect.version(), record.effects().size() == 1 ? command : effect.words(), slot.database());
             applied.borrow(effect.value());
         }

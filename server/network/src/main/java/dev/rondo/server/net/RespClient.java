@@ -32,11 +32,13 @@ import io.netty.handler.codec.redis.SimpleStringRedisMessage;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertPathBuilderException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -179,10 +181,20 @@ public final class RespClient implements AutoCloseable {
         runtime.awaitUninterruptibly(tls.handshakeFuture()::await, Waits.FOREVER); // the handler has a timeout
         if (!tls.handshakeFuture().isSuccess()) {
             close();
-            Throwable cause = tls.handshakeFuture().cause();
-            throw new ConnectException("no TLS connection to " + channel.remoteAddress() + ": "
-                    + (cause instanceof NotSslRecordException ? "the server does not use TLS" : cause.getMessage()));
+            String reason = reasonOf(tls.handshakeFuture().cause());
+            throw new ConnectException("no TLS connection to " + channel.remoteAddress() + ": " + reason);
         }
+    }
+
+    private static String reasonOf(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathBuilderException) {
+                return "its certificate is not signed by a trusted authority";
+            }
+        }
+        return failure instanceof NotSslRecordException
+                ? "the server does not use TLS"
+                : String.valueOf(failure.getMessage());
     }
 
     /**
@@ -320,7 +332,7 @@ public final class RespClient implements AutoCloseable {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            fail(new IOException("the connection was closed"));
+            fail(new EOFException("the connection was closed"));
         }
 
         @Override

@@ -4,6 +4,7 @@ import dev.rondo.membership.HostPort;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +82,9 @@ final class Session implements AutoCloseable {
             return opened;
         } catch (IOException e) {
             opened.close();
-            throw e;
+            throw tls == null && e instanceof EOFException
+                    ? new IOException(node + " has closed the connection. If this is a TLS port, add --tls.", e)
+                    : e;
         }
     }
 

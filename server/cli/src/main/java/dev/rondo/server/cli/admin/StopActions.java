@@ -84,9 +84,9 @@ final class StopActions {
             session.out().println(name + " may be stopped.");
             return;
         }
-        CheckReply answer = CheckReply.ask(session);
+        CheckReply answer = askOnceListening(session, deadlineNs);
         while (!answer.isSafe() && pause(deadlineNs)) {
-            answer = CheckReply.ask(session);
+            answer = askOnceListening(session, deadlineNs);
         }
         TextTable table = new TextTable("NODE", "ADDRESS", "SERVES", "MAY STOP", "");
         for (CheckReply.Node node : answer.nodes()) {
@@ -107,6 +107,20 @@ final class StopActions {
         answer.reasons().forEach(session.out()::println);
         if (!answer.isSafe()) {
             throw new IOException("the cluster is not safe");
+        }
+    }
+
+    /** The node may just have been started. */
+    private static CheckReply askOnceListening(Session session, long deadlineNs)
+            throws IOException, InterruptedException {
+        while (true) {
+            try {
+                return CheckReply.ask(session);
+            } catch (ConnectException e) {
+                if (!pause(deadlineNs)) {
+                    throw e;
+                }
+            }
         }
     }
 

@@ -185,7 +185,11 @@ public final class ClusterClock implements Clock {
     private void report(long own) {
         if (!isConfirmed && !readings.isEmpty() && !hasWarnedOfDispute) {
             hasWarnedOfDispute = true;
-            log.warn("The clocks of the nodes differ by more than 2 s. No key expires until most of them agree");
+            log.warn("The clocks of the nodes differ by more than 2 s, or their messages are that late."
+                    + " No key expires until most of them agree");
+        } else if (isConfirmed && hasWarnedOfDispute) {
+            hasWarnedOfDispute = false;
+            log.info("The clocks of the nodes agree, so keys expire");
         }
         boolean wasWrong = isWrong;
         isWrong = !agree(own, offsetMs);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class KeyClient implements AutoCloseable {
     /** Requests for one slot. They come again if one of them is refused, so they must leave no MULTI open. */
     @FunctionalInterface
-    interface Step<T extends @Nullable Object> {
+    interface Step<T> {
         T run(RespClient node) throws IOException;
     }
 
@@ -91,7 +91,7 @@ final class KeyClient implements AutoCloseable {
      *
      * @throws IOException after that time, for any other error reply, or if a connection fails
      */
-    <T extends @Nullable Object> T run(Step<T> step) throws IOException, InterruptedException {
+    <T> T run(Step<T> step) throws IOException, InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return step.run(current);

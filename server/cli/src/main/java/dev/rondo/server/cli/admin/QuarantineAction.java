@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -92,15 +93,17 @@ final class QuarantineAction {
     }
 
     private void visit(int database, byte[] key) throws IOException, InterruptedException {
-        QuarantinedValue value = client.run(node -> read(node, key));
+        QuarantinedValue value =
+                client.run(node -> Optional.ofNullable(read(node, key))).orElse(null);
         if (value != null) {
             keys++;
             out.println(quoted(key) + " in database " + database + ": " + Ascii.quoted(Ascii.bytes(value.reason())));
             print(value);
-            String failure = releases ? client.run(node -> release(node, key)) : null;
-            if (failure != null) {
-                failures++;
-                out.println("  not released: " + failure);
+            if (releases) {
+                client.run(node -> Optional.ofNullable(release(node, key))).ifPresent(failure -> {
+                    failures++;
+                    out.println("  not released: " + failure);
+                });
             }
         }
     }

@@ -88,7 +88,7 @@ final class LiveImport implements AutoCloseable {
                 long bytes = primary.copyAll();
                 out.printf(
                         Locale.ROOT,
-                        "%s has sent %d bytes (%d of %d); %d keys are copied.%n",
+                        "%s has sent %d bytes (%d of %d); %d keys are copied so far.%n",
                         address,
                         bytes,
                         primaries.indexOf(primary) + 1,

@@ -137,10 +137,10 @@ public final class Restore {
         return steps;
     }
 
-    private static void begin(List<RestoreStep> steps, Remote target) {
+    private void begin(List<RestoreStep> steps, Remote target) {
         if (!steps.isEmpty()) {
             try (Jedis client = new Jedis(target.connection())) {
-                steps.forEach(step -> step.beforeKeys(client));
+                steps.forEach(step -> step.beforeKeys(client, out));
             }
         }
     }

@@ -6,7 +6,7 @@ import redis.clients.jedis.Jedis;
 
 /** Restores something other than keys. Its constructor checks what it can, and changes nothing. */
 sealed interface RestoreStep permits SettingsRestore, UsersRestore {
-    default void beforeKeys(Jedis target) {}
+    default void beforeKeys(Jedis target, PrintStream out) {}
 
     void afterKeys(Jedis target) throws IOException;
 

@@ -69,7 +69,7 @@ final class SettingsRestore implements RestoreStep {
         if (!saved.equals(old)) {
             notes.add(
                     reason == null
-                            ? "  %s is now \"%s\"; it was \"%s\".".formatted(name, saved, old)
+                            ? "  %s will be \"%s\"; it was \"%s\".".formatted(name, saved, old)
                             : "  %s stays \"%s\", not \"%s\": %s.".formatted(name, old, saved, reason));
         }
     }
@@ -91,9 +91,13 @@ final class SettingsRestore implements RestoreStep {
         return null;
     }
 
-    /** One CONFIG SET changes all of its directives or none. */
+    /** Lists the differences first: after a failure, a second attempt could not tell the old values. */
     @Override
-    public void beforeKeys(Jedis target) {
+    public void beforeKeys(Jedis target, PrintStream out) {
+        if (!notes.isEmpty()) {
+            out.println("These settings differ in the backup:");
+            notes.forEach(out::println);
+        }
         set(target, early);
     }
 
@@ -102,6 +106,7 @@ final class SettingsRestore implements RestoreStep {
         set(target, late);
     }
 
+    /** One CONFIG SET changes all of its directives or none. */
     private static void set(Jedis target, Map<String, String> settings) {
         if (!settings.isEmpty()) {
             target.configSet(settings);
@@ -111,6 +116,5 @@ final class SettingsRestore implements RestoreStep {
     @Override
     public void report(PrintStream out) {
         out.println((early.size() + late.size()) + " settings were restored.");
-        notes.forEach(out::println);
     }
 }

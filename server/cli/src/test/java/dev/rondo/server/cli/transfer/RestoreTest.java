@@ -134,7 +134,7 @@ class RestoreTest {
         }
         try (LocalCluster target = to.start("requirepass new", "notify-keyspace-events KEA")) {
             Result result = restore(target, ALL + " --password new").succeeds();
-            result.says("2 users were restored", "maxmemory-policy is now \"allkeys-lru\"", "commit-mode stays");
+            result.says("2 users were restored", "maxmemory-policy will be \"allkeys-lru\"", "commit-mode stays");
             assertEquals(to == Form.SINGLE, result.output.contains("CONFIG REWRITE"), result.output);
 
             for (RondoServer node : target.nodes()) {
@@ -360,6 +360,21 @@ class RestoreTest {
             assertEquals(1, result.exitCode);
             assertFalse(result.output.contains("were restored"), result.output);
             client(target, "new").close();
+        }
+    }
+
+    @Test
+    void aRestoreThatFailsHasListedTheOldSettings() throws Exception {
+        try (LocalCluster source = Form.SINGLE.start("hz 20");
+                Jedis writer = client(source);
+                LocalCluster target = Form.SINGLE.start("maxmemory 1")) {
+            writer.set("key", "value");
+            backUp(source, "");
+
+            Result result = restore(target, "--with-settings --force");
+
+            assertEquals(1, result.exitCode, result.output);
+            result.says("The restore is incomplete", "hz will be \"20\"; it was \"10\"");
         }
     }
 

@@ -230,6 +230,22 @@ class BackupTest {
         }
     }
 
+    @Test
+    void theSlowerOfTwoBackupsWithOneNameLeavesTheOtherWhole() throws Exception {
+        try (RondoServer node = plain()) {
+            CompletableFuture<StoredBackup> faster = new CompletableFuture<>();
+            assertFails(
+                    "can't be written",
+                    () -> take(node.port(), "same", (port, step) -> {
+                        if (step == SnapshotStep.TAKE) {
+                            faster.complete(assertDoesNotThrow(() -> take(node.port(), "same")));
+                        }
+                    }));
+
+            assertTrue(Ascii.string(faster.get().read(Supplement.USERS)).startsWith("user default on "));
+        }
+    }
+
     /** Has room for everything but the manifest. */
     private record FullDisk(BackupStore disk) implements BackupStore {
         @Override

@@ -77,6 +77,7 @@ public final class Backup {
     private final AtomicLong keysDone = new AtomicLong();
     private final Set<Supplement> unasked = EnumSet.allOf(Supplement.class);
     private final Map<Supplement, byte[]> supplements = new EnumMap<>(Supplement.class);
+    private final List<SupplementFile> supplementFiles = new ArrayList<>(); // those that this backup has written
     private volatile boolean isRoundLost; // the other streams can end
     private boolean needsCommonCut;
     private String obstacle = "no node serves them";
@@ -84,7 +85,6 @@ public final class Backup {
     /** @param name of the new folder in the store */
     public Backup(NodeRuntime runtime, ClusterLinks links, BackupStore store, String name, Progress progress) {
         this.runtime = runtime;
-
         this.links = links;
         this.store = store;
         this.folder = name + "/";
@@ -105,18 +105,18 @@ public final class Backup {
         Instant time = Instant.ofEpochMilli(runtime.wallMs());
         try {
             collect(timeout);
+            writeSupplements();
             BackupManifest manifest = new BackupManifest(
                     time,
                     parts.stream().sorted(Comparator.comparing(Part::file)).toList(),
-                    writeSupplements());
+                    List.copyOf(supplementFiles));
             write(BackupManifest.FILE, manifest.encode());
             return new StoredBackup(store, folder, manifest);
         } catch (IOException | InterruptedException | RuntimeException e) {
-
             try {
                 discardParts();
-                for (Supplement each : supplements.keySet()) {
-                    store.delete(folder + each.file());
+                for (SupplementFile each : supplementFiles) {
+                    store.delete(folder + each.kind().file());
                 }
                 store.delete(folder);
             } catch (IOException second) {
@@ -124,18 +124,15 @@ public final class Backup {
             }
             throw e;
         } finally {
-
             links.close();
         }
     }
 
-    private List<SupplementFile> writeSupplements() throws IOException {
-        List<SupplementFile> written = new ArrayList<>();
+    private void writeSupplements() throws IOException {
         for (Map.Entry<Supplement, byte[]> each : supplements.entrySet()) {
             write(each.getKey().file(), each.getValue());
-            written.add(SupplementFile.of(each.getKey(), each.getValue()));
+            supplementFiles.add(SupplementFile.of(each.getKey(), each.getValue()));
         }
-        return written;
     }
 
     private void write(String file, byte[] contents) throws IOException {

@@ -111,10 +111,19 @@ record FolderStore(Path root) implements BackupStore {
             try {
                 channel.force(true);
                 Files.move(unfinished, file);
-                Folders.force(folder);
-
+                forceName();
             } catch (IOException e) {
                 throw failure(file, "written", e);
+            }
+        }
+
+        /** A commit that fails leaves no file. A manifest would make the failed backup look complete. */
+        private void forceName() throws IOException {
+            try {
+                Folders.force(folder);
+            } catch (IOException e) {
+                Files.deleteIfExists(file);
+                throw e;
             }
         }
 

@@ -353,6 +353,13 @@ public final class LocalCluster implements AutoCloseable {
     public void close() {
         isClosed = true;
         nodes.forEach(node -> node.crash(0));
+        try {
+            for (RondoServer node : nodes) {
+                node.awaitStop(); // after SHUTDOWN, a node stops on its own thread
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         claimedPorts.forEach(FreePorts::giveBack);
         claimedPorts.clear();
     }

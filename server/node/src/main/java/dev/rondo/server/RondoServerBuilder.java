@@ -96,6 +96,7 @@ public final class RondoServerBuilder {
 
     private RondoServer start(Config config, Runnable giveBackPort) throws StartException {
         Runnable cleanUp = giveBackPort;
+        NodeLifecycle node;
         try {
             if (!config.isGiven(Config.DIR)) {
                 Path folder = useNewFolder(config);
@@ -104,14 +105,14 @@ public final class RondoServerBuilder {
                     delete(folder);
                 };
             }
-            NodeLifecycle node = NodeLifecycle.prepare(Platform.system(), config, hooks, System.nanoTime());
-            node.whenStopped(cleanUp);
-            node.open();
-            return new RondoServer(node);
+            node = NodeLifecycle.prepare(Platform.system(), config, hooks, System.nanoTime());
         } catch (StartException | RuntimeException | Error e) {
             cleanUp.run();
             throw e;
         }
+        node.whenStopped(cleanUp);
+        node.open(); // stops the node if it fails
+        return new RondoServer(node);
     }
 
     private static Path useNewFolder(Config config) throws StartException {

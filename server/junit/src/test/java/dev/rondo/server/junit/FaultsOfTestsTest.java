@@ -113,6 +113,15 @@ class FaultsOfTestsTest {
     }
 
     @Test
+    void aClusterWaitsForANodeThatIsShuttingDown() throws StartException {
+        try (LocalCluster rondo = LocalCluster.start(1);
+                Jedis jedis = new Jedis("127.0.0.1", rondo.port())) {
+            note(rondo);
+            jedis.shutdown();
+        }
+    }
+
+    @Test
     void aPortInUseIsNamed() throws IOException {
         try (ServerSocket other = listen(0)) {
             String port = "port " + other.getLocalPort();

@@ -261,6 +261,7 @@ final class StopSequence {
     /** See {@link NodeLifecycle#crash}. */
     void crash(long drainTimeoutMs) {
         departure.overrule();
+        form.skipHandover(); // also that of a stop that has begun
         if (beginClosing()) {
             try {
                 steps(drainTimeoutMs, /* isCrash= */ true).forEach(StopSequence::end);

@@ -2,6 +2,8 @@ package dev.rondo.server.junit;
 
 import dev.rondo.server.LocalCluster;
 import java.util.Arrays;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +20,11 @@ import org.junit.platform.commons.support.AnnotationSupport;
 final class RondoExtension implements BeforeAllCallback, AfterAllCallback, ParameterResolver {
     private static final Namespace NAMESPACE = Namespace.create(RondoExtension.class);
     private static final String SPRING_EXTENSION = "org.springframework.test.context.junit.jupiter.SpringExtension";
+
+    /** An annotated class and its nested classes, as far as they have ended. */
+    private static final class EndedClasses {
+        final Queue<Class<?>> withSpring = new ConcurrentLinkedQueue<>();
+    }
 
     /** Called by JUnit. */
     RondoExtension() {}
@@ -40,14 +47,27 @@ final class RondoExtension implements BeforeAllCallback, AfterAllCallback, Param
         return usesSpring(context) ? SpringTests.cluster(context) : ownCluster(context);
     }
 
-    /** Stops the cluster of this class, if it has one of its own. */
+    /**
+     * Stops the cluster of this class, if it has one of its own. Spring's contexts are checked when the annotated class
+     * ends. Each of its nested classes may share its context, or have another one.
+     */
     @Override
     public void afterAll(ExtensionContext context) {
-        LocalCluster own = context.getStore(NAMESPACE).remove(context.getRequiredTestClass(), LocalCluster.class);
-        if (own != null) {
-            own.close();
-        } else if (isOfAnnotatedClass(context) && usesSpring(context)) {
-            SpringTests.discardIfChanged(context.getRequiredTestClass());
+        ExtensionContext owner = owner(context);
+        Queue<Class<?>> endedWithSpring = owner.getStore(NAMESPACE)
+                .getOrComputeIfAbsent(owner.getUniqueId(), id -> new EndedClasses(), EndedClasses.class)
+                .withSpring;
+        if (usesSpring(context)) {
+            endedWithSpring.add(context.getRequiredTestClass());
+        }
+        if (isOfAnnotatedClass(context)) {
+            LocalCluster own = context.getStore(NAMESPACE).remove(context.getRequiredTestClass(), LocalCluster.class);
+            if (own != null) {
+                own.close();
+            }
+            for (Class<?> each : endedWithSpring) {
+                SpringTests.discardIfChanged(each);
+            }
         }
     }
 
@@ -63,12 +83,17 @@ final class RondoExtension implements BeforeAllCallback, AfterAllCallback, Param
      * a test class before it calls {@link #beforeAll}.
      */
     private static LocalCluster ownCluster(ExtensionContext context) {
+        ExtensionContext owner = owner(context);
+        return owner.getStore(NAMESPACE)
+                .getOrComputeIfAbsent(owner.getRequiredTestClass(), RondoExtension::start, LocalCluster.class);
+    }
+
+    private static ExtensionContext owner(ExtensionContext context) {
         ExtensionContext owner = context;
         while (!isOfAnnotatedClass(owner)) { // not getEnclosingClass: a nested class can come from a superclass
             owner = owner.getParent().orElseThrow();
         }
-        return owner.getStore(NAMESPACE)
-                .getOrComputeIfAbsent(owner.getRequiredTestClass(), RondoExtension::start, LocalCluster.class);
+        return owner;
     }
 
     private static boolean isOfAnnotatedClass(ExtensionContext context) {

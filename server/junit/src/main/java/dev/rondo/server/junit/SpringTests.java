@@ -61,8 +61,12 @@ final class SpringTests implements ContextCustomizerFactory {
             beans.registerSingleton(Started.class.getName(), new Started(cluster, cluster.nodes()));
             BootConnectionDetails.of(cluster, spec.form(), beans.getBeanClassLoader())
                     .ifPresent(details -> beans.registerSingleton(BEAN + "ConnectionDetails", details));
-            Map<String, Object> properties =
-                    Map.of("spring.data.redis.host", "127.0.0.1", "spring.data.redis.port", cluster.port());
+            // Boot takes the choice of TLS from the URL and its switch, even if there are connection details.
+            Map<String, Object> properties = Map.ofEntries(
+                    Map.entry("spring.data.redis.host", "127.0.0.1"),
+                    Map.entry("spring.data.redis.port", cluster.port()),
+                    Map.entry("spring.data.redis.url", "redis://127.0.0.1:" + cluster.port()),
+                    Map.entry("spring.data.redis.ssl.enabled", false));
             context.getEnvironment().getPropertySources().addFirst(new MapPropertySource(BEAN, properties));
         }
     }
@@ -87,8 +91,9 @@ final class SpringTests implements ContextCustomizerFactory {
     static void discardIfChanged(Class<?> testClass) {
         TestContext test = new TestContextManager(testClass).getTestContext();
         if (test.hasApplicationContext()) {
-            Started started = test.getApplicationContext().getBean(Started.class);
-            if (!started.cluster.nodes().equals(started.nodes)) {
+            Started started =
+                    test.getApplicationContext().getBeanProvider(Started.class).getIfAvailable();
+            if (started != null && !started.cluster.nodes().equals(started.nodes)) {
                 test.markApplicationContextDirty(DirtiesContext.HierarchyMode.EXHAUSTIVE);
             }
         }

@@ -26,6 +26,7 @@ import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactories;
 import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import redis.clients.jedis.Jedis;
 
@@ -134,6 +135,24 @@ class SpringTestsTest {
         assertEquals(List.of(), Runs.inOrder(Killing.class, Killing.class));
         assertNotSame(SEEN.get(0), SEEN.get(1));
         SEEN.forEach(rondo -> assertEquals(List.of(), rondo.nodes()));
+    }
+
+    @SpringJUnitConfig(Empty.class)
+    @RondoTest
+    static class KillingInside {
+        @Nested
+        @TestPropertySource(properties = "context=another")
+        class Inner {
+            @Test
+            void kills(LocalCluster rondo) {
+                rondo.kill(rondo.nodes().get(0));
+            }
+        }
+    }
+
+    @Test
+    void neitherDoesANestedClassWithAContextOfItsOwn() {
+        assertEquals(List.of(), Runs.inOrder(KillingInside.class, KillingInside.class));
     }
 
     @Configuration

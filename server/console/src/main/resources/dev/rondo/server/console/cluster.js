@@ -30,6 +30,8 @@ export let form = '';
 export let primary = null;
 /** Whether the page has had a primary, so that changes are news. */
 let hadPrimary = false;
+/** Counts the streams of events. Each one begins with the form, and names all members before its first tick. */
+let stream = 0;
 
 function node(name) {
   if (!nodes.has(name)) {
@@ -216,6 +218,11 @@ function forget(name) {
   if (nodes.delete(name)) tell(`${label(name)} can't be reached.`);
 }
 
+/** A new stream does not report the nodes that have left since the last one ended. */
+function forgetEarlierMembers() {
+  [...nodes.values()].filter((each) => each.stream < stream).forEach(({ name }) => forget(name));
+}
+
 // ---- events ----
 
 function takeReply(topic, name, reply) {
@@ -236,8 +243,9 @@ function take(topic, data) {
   const [name, text] = data.split(' ');
   if (topic in topics) takeReply(topic, name, replyInBase64(text));
   else if (topic === 'user') user = atob(data);
-  else if (topic === 'form') form = data;
-  else if (topic === 'member') node(name);
+  else if (topic === 'form') [form, stream] = [data, stream + 1];
+  else if (topic === 'member') node(name).stream = stream;
+  else if (topic === 'tick') forgetEarlierMembers();
   else if (topic === 'gone') forget(name);
   else if (topic === 'silent' && nodes.has(name)) {
     Object.assign(nodes.get(name), { isSilent: true, rate: null, p99Ms: null, latest: null });

@@ -1,14 +1,18 @@
 // The primary of a replicated server, and below it the replicas with their lag.
 
-import { colour, isStarting, label, primary, progressOf, sorted } from './cluster.js';
+import { colour, isStarting, label, nodes, primary, progressOf, sorted } from './cluster.js';
 import { duration, element, find, many, match, write } from './dom.js';
 
 const STATES = { in_sync: ['good', 'in sync'], behind: ['busy', 'behind'], down: ['bad', 'down'] };
+
+/** Whether replicas name a primary that does not answer the console. */
+const isPrimarySilent = () => nodes.get(primary?.name)?.isSilent;
 
 /** The level and the text for a node that is not the primary. The primary knows best, if there is one. */
 function stateOf(of) {
   if (isStarting(of)) return ['busy', 'starting'];
   if (of.isSilent) return STATES.down;
+  if (isPrimarySilent()) return ['busy', 'lag unknown'];
   return STATES[progressOf(of.name)?.state] ?? ['busy', primary ? 'not heard by the primary' : 'waits for a primary'];
 }
 
@@ -24,7 +28,8 @@ function fill(item, level, ...texts) {
 }
 
 function updatePrimary(item, { name, term }) {
-  fill(item, 'good', label(name), `term ${term}`, 'primary', '');
+  const [level, state] = isPrimarySilent() ? ['bad', 'primary, no answer'] : ['good', 'primary'];
+  fill(item, level, label(name), `term ${term}`, state, '');
 }
 
 function updateReplica(item, of) {

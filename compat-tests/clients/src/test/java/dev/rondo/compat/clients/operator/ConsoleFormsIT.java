@@ -78,6 +78,8 @@ class ConsoleFormsIT {
             awaitCards("Replication", "Nodes", "Quarantined", "Disks", "Throughput", "Latency", "Links", "Hot keys");
             assertEquals("false", browser.value(SAYS_SLOT));
 
+            assertEquals("[\"primary, no answer\",\"replica, lag unknown\"]", rolesIfThePrimaryWereSilent());
+
             other.kill();
             primary.ask("SET", "missed", "1");
             browser.await(HEALTH, other.port() + " can't be reached");
@@ -95,6 +97,18 @@ class ConsoleFormsIT {
             browser.await("//*[@id='news']", next.port() + " is the primary, in term " + termOf(next));
             browser.await(rowOf(next, "primary"), "term " + termOf(next));
         }
+    }
+
+    private static String rolesIfThePrimaryWereSilent() {
+        return browser.value(
+                """
+                Promise.all([import('/cluster.js'), import('/replication.js')]).then(([cluster, { render }]) => {
+                  const source = cluster.nodes.get(cluster.primary.name);
+                  source.isSilent = true;
+                  render();
+                  source.isSilent = false;
+                  return ['#primary small', '#replicas small'].map((each) => document.querySelector(each).innerText);
+                })""");
     }
 
     @Test

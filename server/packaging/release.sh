@@ -2,9 +2,16 @@
 # Builds all files of a release from the last commit, and publishes nothing. "./rondo release" calls this: release.sh FOLDER
 set -eu
 
-out=$1
+fail() {
+    echo "rondo: $1" >&2
+    exit 1
+}
+
+out=$(realpath -m "$1")
 root=$(cd "$(dirname "$0")/../.." && pwd)
 [ -z "$(git -C "$root" status --porcelain)" ] || echo "The release leaves out the changes that are not committed." >&2
+
+command -v dpkg-deb >/dev/null || fail "a release has a Debian package. Install dpkg-deb."
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -16,6 +23,8 @@ SOURCE_DATE_EPOCH=$(git -C "$root" log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
 cd "$work"
 version=$(sed -n 's|^  <version>\(.*\)-SNAPSHOT</version>|\1|p' pom.xml)
+[ -n "$version" ] || fail "the version in pom.xml does not end with -SNAPSHOT."
+sed -i "s/^## $version (not released yet)/## $version/" CHANGELOG.md
 grep -rlE "$version[-~]SNAPSHOT" . | xargs sed -i -E "s/$version[-~]SNAPSHOT/$version/g"
 
 files=$work/target/release
@@ -26,8 +35,7 @@ mvn -B -ntp ${RONDO_MVN_OPTS:-} -Prelease -pl server/cli,server/junit -am -Dmave
     "-Dproject.build.outputTimestamp=$SOURCE_DATE_EPOCH" "-DaltDeploymentRepository=release::file://$files/maven-repository" \
     deploy >build.log 2>&1 || {
     grep -E '^\[ERROR\]' build.log | head -n 40 >&2
-    echo "rondo: the build of the release has failed." >&2
-    exit 1
+    fail "the build of the release has failed."
 }
 # The jars of tests are empty, and the metadata has the time of the build.
 find "$files/maven-repository" \( -name '*-tests.jar*' -o -name 'maven-metadata.xml*' \) -delete

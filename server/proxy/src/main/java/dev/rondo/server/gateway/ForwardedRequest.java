@@ -337,11 +337,6 @@ final class ForwardedRequest implements Link.ReplyHandler {
 
     // ---- delays ----
 
-    /** Whether the request could not be sent at first, or came back. */
-    boolean isRetried() {
-        return retryState != null;
-    }
-
     /** Notes that the request could not be sent, or came back. */
     void failed(String why, long nowNs) {
         String problem = Errors.isMoved(why) ? Errors.SLOT_NOT_SERVED : why; // the client knows no clusters

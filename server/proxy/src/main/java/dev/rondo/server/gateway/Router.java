@@ -48,7 +48,7 @@ final class Router {
     private final Map<NodeId, Link> shared = new HashMap<>();
     private final Map<NodeId, Deque<Link>> idle = new HashMap<>();
     private final Set<Link> all = new HashSet<>();
-    /** The last known node of each slot. */
+    /** The last known node of each slot. It only tells that a route has changed. */
     private final @Nullable Member[] owners = new Member[KeySlot.SLOTS];
 
     private final Map<Integer, Long> lostSinceNs = new HashMap<>();
@@ -93,7 +93,10 @@ final class Router {
 
     // ---- who serves a slot ----
 
-    /** The node that serves a slot; null if there is none. */
+    /**
+     * The node that serves a slot; null if there is none. Each request asks anew. A former owner may be stopping, and a
+     * write that is in flight when it closes ends the client's connection.
+     */
     @Nullable Member ownerOf(int index) {
         Slot slot = keyspace.slot(index);
         Member owner = slot.isServed() || node.ownership().isDue(slot) ? topology.self() : elsewhere(index);
@@ -111,18 +114,9 @@ final class Router {
         return owner;
     }
 
-    /**
-     * Like {@link #ownerOf}, but faster: the answer can be outdated if it is another node. That node then says so, and
-     * the request is sent again.
-     */
-    private @Nullable Member cachedOwnerOf(int index) {
-        Member known = owners[index];
-        return known == null || isSelf(known) && !keyspace.slot(index).isServed() ? ownerOf(index) : known;
-    }
-
-    /** Whether this node serves a slot. The answer "no" can be outdated. */
+    /** Whether this node serves a slot, or is about to. */
     boolean isLocal(int index) {
-        Member owner = cachedOwnerOf(index);
+        Member owner = ownerOf(index);
         return owner != null && isSelf(owner);
     }
 
@@ -199,10 +193,6 @@ final class Router {
         if (own != null && (!own.isClosed() || request.isWatchLost())) {
             return own;
         }
-        Link cached = request.isExclusive() || request.isRetried() ? null : cachedLink(request.slot);
-        if (cached != null) {
-            return cached;
-        }
         Member member = request.node() != null ? request.node() : ownerOf(request.slot);
         if (member == null) {
             return null;
@@ -218,20 +208,9 @@ final class Router {
         return link;
     }
 
-    /** The open shared link to the cached owner of a slot. Null if there is none, or if that node has restarted. */
-    private @Nullable Link cachedLink(int slot) {
-        Member owner = slot < 0 ? null : cachedOwnerOf(slot);
-        return owner == null ? null : existingSharedLink(owner);
-    }
-
-    private @Nullable Link existingSharedLink(Member member) {
-        Link link = shared.get(member.id());
-        return link != null && !link.isClosed() && link.member.incarnation() == member.incarnation() ? link : null;
-    }
-
     private Link sharedLink(Member member, Connection near) {
-        Link link = existingSharedLink(member);
-        if (link == null) {
+        Link link = shared.get(member.id());
+        if (link == null || link.isClosed() || link.member.incarnation() != member.incarnation()) {
             link = open(member, true, near);
             shared.put(member.id(), link);
         }

@@ -103,6 +103,21 @@ class GatewayMovesTest {
         check.run();
     }
 
+    /** If such a write were in flight when the node closes, the client would lose its connection. */
+    @Test
+    void noWriteGoesToAStoppingNodeThatHasHandedItsSlotsOver() {
+        start(Mode.ASYNC);
+        Machine near = cluster.node(0);
+        Machine far = cluster.node(1);
+        Worker stop = cluster.simulation().runtime().spawn("stop", () -> cluster.stop(far));
+        cluster.eventually(() -> cluster.hasLogged(far, "Everything is handed over"));
+
+        KEYS.forEach(key -> assertEquals(OK, client.command("SET", key, "2")));
+
+        assertEquals(0, cluster.figure(near, "gateway_repeated"));
+        assertTrue(stop.isAlive());
+    }
+
     @Test
     void flushallFollowsSlotsThatMoveAndEmptiesNoneTwice() {
         start(Mode.ASYNC);

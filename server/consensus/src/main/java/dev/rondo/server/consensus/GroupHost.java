@@ -372,8 +372,8 @@ final class GroupHost implements AutoCloseable {
         node.pauseFollowing(group -> (limits.paused() >>> group & 1) != 0);
         data.paused(limits.paused());
         served.capacityBytes(disk.capacityBytes());
-        if (served.markWithoutDisk(limits.refusing())) {
-            node.later(data.stateMachine()::progressed); // writes that are held back get their error
+        if (served.markWithoutDisk(limits.refusing(), runtime.nanoTime())) {
+            node.later(data.stateMachine()::progressed); // holds writes back, or lets them go on
         }
     }
 

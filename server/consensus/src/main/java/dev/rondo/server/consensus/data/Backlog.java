@@ -6,8 +6,9 @@ import dev.rondo.server.dispatch.PauseGate;
 import java.util.List;
 
 /**
- * Holds a node's writes back before they run, while too many are not committed or wait for a repair. One slow group
- * among several holds back nobody, unless its records take too much memory. Thread-safe.
+ * Holds a node's writes back before they run, while too many are not committed or wait for a repair, or when a disk
+ * has just become full. One slow group among several holds back nobody, unless its records take too much memory.
+ * Thread-safe.
  */
 final class Backlog {
     /** The most that may wait for a majority, in all groups together. */
@@ -56,7 +57,7 @@ final class Backlog {
         for (int group = 0; group < logs.size(); group++) {
             LeaderTerm term = logs.get(group).term();
             if (term != null && !served.refuses(group)) {
-                if (logs.get(group).isOverLimit()) {
+                if (logs.get(group).isOverLimit() || served.awaitsDisk(group)) {
                     return true;
                 }
                 waitingBytes += term.waitingBytes();

@@ -2,6 +2,7 @@ package dev.rondo.server.consensus.placement;
 
 import dev.rondo.raft.node.LeaderTerm;
 import dev.rondo.server.commit.CommitMode;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
@@ -9,9 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The groups that this node leads and serves. Changed by the raft thread, read by all threads. */
 public final class ServedGroups {
+    /** Writes wait this long for a full disk. Often they have only outrun the checkpoint that makes room. */
+    private static final long DISK_WAIT_NS = TimeUnit.SECONDS.toNanos(3);
+
     private final AtomicReferenceArray<@Nullable LeaderTerm> terms = new AtomicReferenceArray<>(SlotGroups.GROUPS);
     private final AtomicLong fullLogs = new AtomicLong(); // a bit for each group
     private volatile long withoutDisk; // the same
+    private volatile long awaitingDisk; // the same
+    private long withoutDiskSinceNs;
     private volatile long capacityBytes = Long.MAX_VALUE;
     private final LongAdder diskRefusals = new LongAdder();
     private final LongAdder refusals = new LongAdder();
@@ -24,11 +30,25 @@ public final class ServedGroups {
         return ((before & bit) != 0) != isFull;
     }
 
-    /** Sets the groups that take no writes because of full disks, a bit for each. Returns whether that is a change. */
-    public boolean markWithoutDisk(long groups) {
-        long before = withoutDisk;
-        withoutDisk = groups;
-        return before != groups;
+    /**
+     * Sets the groups that take no writes because of full disks, a bit for each. Their writes first {@linkplain
+     * #awaitsDisk wait}, and are then refused. One thread calls it regularly. Returns whether anything changes.
+     */
+    public boolean markWithoutDisk(long groups, long nowNs) {
+        if ((withoutDisk | awaitingDisk) == 0) {
+            withoutDiskSinceNs = nowNs;
+        }
+        long awaiting = nowNs - withoutDiskSinceNs < DISK_WAIT_NS ? groups : 0;
+        long refusing = groups & ~awaiting;
+        boolean changes = refusing != withoutDisk || awaiting != awaitingDisk;
+        withoutDisk = refusing;
+        awaitingDisk = awaiting;
+        return changes;
+    }
+
+    /** Whether the writes of a group must be held back, because a disk has just become full. */
+    public boolean awaitsDisk(int group) {
+        return (awaitingDisk & (1L << group)) != 0;
     }
 
     /** See {@link CommitMode#diskCapacityBytes}. */

@@ -475,7 +475,8 @@ class RaftCommitsTest {
     void writesThatWouldBeRefusedAreNotHeldBack() {
         fillBacklog(slot);
         fillBacklog(otherSlot);
-        node.served.markWithoutDisk(-1);
+        node.served.markWithoutDisk(-1, 0);
+        node.served.markWithoutDisk(-1, Long.MAX_VALUE); // after the wait for a checkpoint
         commits.tick();
         assertTrue(node.pauseGate.isOpen());
     }

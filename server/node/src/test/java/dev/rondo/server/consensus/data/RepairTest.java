@@ -219,7 +219,8 @@ class RepairTest {
     @Test
     void aPrimaryWithAFullDiskRepairsItsSuccessorsAndLogsNothingElse() throws Exception {
         primary.run(0, "UNREPLAYABLE queue");
-        primary.served.markWithoutDisk(-1);
+        primary.served.markWithoutDisk(-1, 0);
+        primary.served.markWithoutDisk(-1, Long.MAX_VALUE); // after the wait for a checkpoint
         awaitRepair();
         long offset = primary.log().offset();
         primary.scripts.cache().define(Ascii.bytes("return 1"), false);

@@ -65,6 +65,23 @@ class FullDiskTest {
         refuseAndRecover(cluster, cluster.nodes());
     }
 
+    @Test
+    void writesWaitForADiskThatIsFullOnlyForAMoment() {
+        Cluster cluster = scenario.replicated(Mode.ASYNC, 2);
+        Machine primary = cluster.primary();
+        Runnable free = fill(cluster.nodes(), MARGIN_BYTES / 2);
+        cluster.eventually(() -> cluster.figure(primary, "raft_disk_full") == 1);
+        cluster.sleep(ofMillis(500));
+        RespConnection client = cluster.connect(primary);
+
+        client.sendRaw("SET key value\r\n");
+        cluster.sleep(ofMillis(500));
+        assertTrue(cluster.ask(primary, "GET", "key").isNil());
+        free.run();
+
+        assertEquals(OK, client.read());
+    }
+
     private static void refuseAndRecover(Cluster cluster, List<Machine> full) {
         Machine primary = cluster.primary();
         assertEquals(OK, cluster.ask(primary, "SET", "kept", "before"));

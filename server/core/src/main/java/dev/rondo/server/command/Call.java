@@ -158,6 +158,15 @@ public final class Call extends Invocation {
         keys.beginCommand();
     }
 
+    /** Runs a body for the present command, and then releases the memory that it has reserved. */
+    public void run(CommandSpec.Body body) {
+        try {
+            body.run(this);
+        } finally {
+            memory().release();
+        }
+    }
+
     /**
      * Sets the slots that are locked.
      *

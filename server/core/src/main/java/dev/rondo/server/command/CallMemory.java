@@ -19,6 +19,7 @@ public final class CallMemory {
     private final MemoryPolicy policy;
     private final MemoryReservation growth;
     private final MemoryReservation working;
+    private final MemoryReservation forced;
 
     CallMemory(Call call, NodeMemory memory) {
         this.call = call;
@@ -26,17 +27,21 @@ public final class CallMemory {
         MemoryReservations account = memory.reservations();
         this.growth = new MemoryReservation(account::tryReserveGrowth, account::releaseGrowth);
         this.working = new MemoryReservation(account::tryReserve, account::release);
+        this.forced = new MemoryReservation(
+                bytes -> {
+                    account.force(bytes);
+                    return true;
+                },
+                account::releaseForced);
     }
 
     /**
      * Rejects the command unless this node and its replicas have room for {@code bytes} more of data. A command that
      * can store much more than its arguments must call this before it allocates or changes anything. Calls add up. A
-     * replay is never rejected, because the primary has already accepted the write.
+     * replay is never rejected, because the primary has already accepted the write. It closes clients if necessary.
      */
     public void requireRoom(long bytes) {
-        if (!call.mustObey()) {
-            growth.add(bytes);
-        }
+        (call.mustObey() ? forced : growth).add(bytes);
     }
 
     /** Rejects the command if one value would exceed the node's limit. A cache would evict all its keys for it. */
@@ -48,9 +53,7 @@ public final class CallMemory {
 
     /** As {@link #requireRoom}, for memory that the command needs only while it runs, and only on this node. */
     public void requireWorkingRoom(long bytes) {
-        if (!call.mustObey()) {
-            working.add(bytes);
-        }
+        (call.mustObey() ? forced : working).add(bytes);
     }
 
     /** Requires room for one more member of a result. A command that writes is taken to store its result. */
@@ -77,13 +80,13 @@ public final class CallMemory {
 
     /** Rejects the command unless there is room to copy so many bytes of its arguments into a slot. */
     public void requireRoomToCopy(long bytes) {
-        if (bytes <= MemoryBudget.UNRESERVED_BYTES || call.mustObey()) {
+        if (bytes <= MemoryBudget.UNRESERVED_BYTES) {
             return;
         }
-        if (!policy.mayCopy(bytes)) {
+        if (!call.mustObey() && !policy.mayCopy(bytes)) {
             throw new CommandException(Errors.OUT_OF_MEMORY);
         }
-        working.add(bytes);
+        requireWorkingRoom(bytes);
     }
 
     /** Called before each command. A transaction or script passes the gates only once, but can write without end. */
@@ -101,10 +104,11 @@ public final class CallMemory {
         }
     }
 
-    /** Must be called after each command. What it has stored counts as data by then. */
-    public void release() {
+    /** Called after each command. What it has stored counts as data by then. */
+    void release() {
         growth.release();
         working.release();
+        forced.release();
     }
 
     /**

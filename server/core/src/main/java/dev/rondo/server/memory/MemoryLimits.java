@@ -28,7 +28,7 @@ public final class MemoryLimits {
 
     volatile long maxGrowthBytes = Long.MAX_VALUE;
     volatile long maxWriteBytes = Long.MAX_VALUE;
-    volatile long grantedBytes;
+    volatile long keptForWritesBytes;
     volatile Evictors evictors = Evictors.ALONE;
     volatile BitSet fullSlots = new BitSet();
 
@@ -88,9 +88,9 @@ public final class MemoryLimits {
         maxWriteBytes = Math.max(0, atOnceBytes);
     }
 
-    /** Sets what a primary may add to this node at once. */
-    public void grantedBytes(long bytes) {
-        grantedBytes = bytes;
+    /** Sets how much of the free heap is kept from clients, because a primary may write it at any time. */
+    public void keptForWritesBytes(long bytes) {
+        keptForWritesBytes = bytes;
     }
 
     public void evictors(Evictors who) {

@@ -265,6 +265,11 @@ public final class MemoryPolicy {
         return allowanceCovers(bytes - OVERDRAFT_BYTES) && !usage.isAbove(hardLimitBytes() - bytes);
     }
 
+    /** As {@link #mayGrowBy}, for memory that {@link #mayReserve} bounds. The next request awaits a measurement. */
+    boolean mayReserveGrowth(long bytes) {
+        return awaitsMeasurement() ? allowanceCovers(bytes - OVERDRAFT_BYTES) : mayGrowBy(bytes);
+    }
+
     /** Whether one value may have this size. A cache would evict all its keys for one above the limit. */
     public boolean mayStoreValue(long valueBytes) {
         return valueBytes <= UNRESERVED_BYTES || valueBytes <= nominalLimitBytes();
@@ -272,7 +277,7 @@ public final class MemoryPolicy {
 
     /** Whether a value that arrives in compressed pieces may grow further. Only the pieces were admitted. */
     public boolean mayExpandPieces() {
-        return !isOverTolerance();
+        return !usage.isAbove(withTolerance(awaitsMeasurement() ? nominalLimitBytes() : limitBytes()));
     }
 
     /** Whether arguments or effects of this size fit beside a copy of them. They may not be measured yet. */
@@ -334,10 +339,28 @@ public final class MemoryPolicy {
      * What the buffers of all clients may keep. A replica can't wait for their eviction when a granted write arrives.
      */
     public long maxClientBytes() {
-        return Math.max(unusedHeapBytes() - limits.grantedBytes, limits.headroomBytes);
+        return maxClientBytesBeside(limits.keptForWritesBytes);
     }
 
-    /** The same for clients that have not logged in. Most memory is left to users, for large requests and replies. */
+    /** What they may keep while a write from another node adds {@code growthBytes}. */
+    public long maxClientBytesBeside(long growthBytes) {
+        return Math.max(unusedHeapBytes() - growthBytes, limits.headroomBytes);
+    }
+
+    /** Whether clients may have to be closed before such a write runs. What they share with keys counts too. */
+    boolean mayDisplaceClients(long growthBytes) {
+        return usage.clientBytes() > maxClientBytesBeside(growthBytes);
+    }
+
+    /**
+     * What a replica of a replicated server keeps free of clients. It has granted no allowance, and a commit of its
+     * primary arrives in several copies.
+     */
+    public long roomForCommitsBytes() {
+        return freeHeapBytes() / 2;
+    }
+
+    /** The limit for clients that have not logged in. Most memory is left to users, for large requests and replies. */
     public long maxUnauthenticatedClientBytes() {
         return maxClientBytes() / 8;
     }
@@ -443,7 +466,8 @@ public final class MemoryPolicy {
     // ---- snapshots, the AOF and imports ----
 
     /**
-     * Above a quarter of the free heap, writes wait for the largest snapshot. Above half, it is given up.
+     * Above a quarter of the free heap, writes wait for the largest snapshot. Above half, it is given up. After
+     * a measurement that may have counted garbage and the old values themselves, it may take all of the free heap.
      *
      * @param copiedBytes the copies of old values
      * @param removedBytes old values that stay in their place. They count only when new keys need their room
@@ -452,7 +476,7 @@ public final class MemoryPolicy {
         long inPlaceBytes = Math.min(removedBytes, roomForDataBytes());
         long roomBytes = Math.max(0, freeHeapBytes() - inPlaceBytes);
         long bytes = copiedBytes + removedBytes - inPlaceBytes;
-        if (bytes > roomBytes / 2) {
+        if (bytes > (limits.isHeapUnconfirmed ? roomBytes : roomBytes / 2)) {
             return SnapshotPressure.GIVE_UP;
         }
         return bytes > roomBytes / 4 ? SnapshotPressure.WRITES_WAIT : SnapshotPressure.NONE;

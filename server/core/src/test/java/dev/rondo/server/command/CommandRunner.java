@@ -93,7 +93,7 @@ public final class CommandRunner {
         }
         call.command(spec, arguments);
         try {
-            spec.body().run(call);
+            call.run(spec.body());
         } catch (CommandException e) {
             reply.error(e.getMessage());
         }

@@ -66,6 +66,18 @@ class SnapshotBudgetTest {
     }
 
     @Test
+    void aSnapshotMayTakeAllOfTheFreeHeapUntilItsMeasurementIsConfirmed() {
+        memory.limits().markHeapUnconfirmed(true);
+        snapshot.copied(16 * MB);
+        assertTrue(budget.holdsWrites());
+        assertFalse(snapshot.isGivenUp());
+
+        memory.limits().markHeapUnconfirmed(false);
+        budget.tick();
+        assertTrue(snapshot.isGivenUp());
+    }
+
+    @Test
     void flushedKeysCountOnlyWhenNewKeysNeedTheirRoom() {
         memory.usage().otherBytes(0);
         snapshot.removed(100 * MB);

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +37,36 @@ class MemoryPolicyTest {
     void clientsKeepTheHeadroomOfAFullHeap() {
         usage.resized(false, 60 * MB);
         assertEquals(8 * MB, policy.maxClientBytes());
+    }
+
+    @Test
+    void aLargeWriteFromAnotherNodeDisplacesClientsOnlyIfItNeedsTheirMemory() {
+        MemoryReservations reservations = new MemoryReservations(policy, bytes -> {});
+        List<Long> needed = new ArrayList<>();
+        reservations.whenClientsMustGiveWay(needed::add);
+        usage.clientBytes(() -> 30 * MB);
+
+        reservations.force(18 * MB);
+        assertEquals(List.of(), needed);
+        reservations.force(6 * MB);
+        reservations.force(1);
+        assertEquals(List.of(24 * MB), needed);
+        assertEquals(24 * MB, policy.maxClientBytesBeside(24 * MB));
+    }
+
+    @Test
+    void aMeasurementEndsARestoreOnlyWhenItIsConfirmed() {
+        MemoryReservations reservations = new MemoryReservations(policy, bytes -> {});
+        limits.nominalHeapBytes(100 * MB);
+        limits.heapBytes(50 * MB);
+        limits.markHeapUnconfirmed(true);
+        assertTrue(policy.mayExpandPieces());
+        assertFalse(reservations.tryReserveGrowth(9 * MB));
+        assertTrue(reservations.tryReserveGrowth(MB));
+
+        limits.markHeapUnconfirmed(false);
+        assertFalse(policy.mayExpandPieces());
+        assertFalse(reservations.tryReserveGrowth(MB));
     }
 
     @Test

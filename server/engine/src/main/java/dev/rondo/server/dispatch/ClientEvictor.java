@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Disconnects clients if the buffers of all clients together take more memory than maxmemory-clients allows. Clients
- * that have not logged in go first, then those that take the most memory. Confined to one thread.
+ * that have not logged in go first, then those that take the most memory. Thread-safe; takes no slot lock.
  *
  * <p>Without that directive the limit is half of the JVM's heap, because beyond it a node could serve nobody. It is
  * never more than the data leaves free. CLIENT NO-EVICT protects a client only below these two limits. Otherwise all
@@ -102,7 +102,7 @@ public final class ClientEvictor {
     }
 
     /** Disconnects clients if necessary. Uses the last measurement. Must be called several times a second. */
-    public void run() {
+    public synchronized void run() {
         limitUnauthenticated();
         if (MemoryStats.measuredClientBytes(node) <= limitBytes()) {
             readers.clear();
@@ -114,6 +114,14 @@ public final class ClientEvictor {
         readers.keySet().removeIf(client -> !client.connection().isServed());
         loads.replaceAll(load -> isReading(load) ? load.counting(array -> !isChunk(array)) : load);
         evictDownTo(limitBytes(), loads, /* sparesSome= */ totalBytes(loads) <= heapBytes / 2);
+    }
+
+    /**
+     * Disconnects clients whose memory a write from another node needs now. Waits for a {@link #run} in progress, whose
+     * measurements refer to the same memory.
+     */
+    public synchronized void makeRoomFor(long growthBytes) {
+        evictDownTo(memory.maxClientBytesBeside(growthBytes), measure(), /* sparesSome= */ false);
     }
 
     /** Measures all clients, without the chunks that keys have. */
@@ -164,11 +172,18 @@ public final class ClientEvictor {
         loads.sort(Comparator.comparing(Load::isUnauthenticated)
                 .thenComparingLong(Load::bytes)
                 .reversed());
+        IdentityHashMap<byte[], Integer> readersOf = new IdentityHashMap<>();
+        loads.forEach(load -> load.arrays.forEach(array -> readersOf.merge(array, 1, Integer::sum)));
         for (Load load : loads) {
-            boolean leaves = !load.client.connection().isServed(); // closed by an earlier call
+            boolean leaves = !load.client.connection().isServed(); // it may still have its last replies
             if (excess > 0 && (leaves || !sparesSome || !load.client.options().isNoEvict())) {
-                excess -= load.bytes;
-                if (!leaves) {
+                excess -= load.ownBytes;
+                for (byte[] array : load.arrays) {
+                    excess -= readersOf.merge(array, -1, Integer::sum) == 0 ? array.length : 0;
+                }
+                if (leaves) {
+                    load.client.connection().evict();
+                } else {
                     evict(load.client, load.bytes);
                 }
             }
@@ -177,7 +192,7 @@ public final class ClientEvictor {
 
     private void evict(Client client, long bytes) {
         evictions.happened(client.connection().remoteAddress() + ", " + bytes + " bytes");
-        client.connection().close();
+        client.connection().evict();
         node.network().clientsEvicted.increment();
     }
 }

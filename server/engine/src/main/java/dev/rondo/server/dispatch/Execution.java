@@ -169,12 +169,10 @@ final class Execution {
         try {
             quarantine.check(call);
             call.memory().requireRoomInGroup();
-            body.run(call);
+            call.run(body);
         } catch (CommandException e) {
             call.reply().truncate(replyStart);
             call.reply().error(e.getMessage());
-        } finally {
-            call.memory().release();
         }
     }
 

@@ -245,7 +245,6 @@ public final class CommandTester {
                 }
                 return action.apply(call);
             } finally {
-                call.memory().release();
                 slot.unlock();
             }
         }
@@ -267,7 +266,7 @@ public final class CommandTester {
             return locked(on -> {
                 on.command(table.named(arguments), arguments);
                 try {
-                    on.spec().body().run(on);
+                    on.run(on.spec().body());
                 } catch (CommandException e) {
                     on.reply().truncate(0);
                     on.reply().error(e.getMessage());

@@ -146,6 +146,11 @@ final class ClientOutput {
         held.clear();
     }
 
+    /** See {@link HeldOutput#dropLargeStrings}. */
+    void dropLargeStrings() {
+        held.dropLargeStrings();
+    }
+
     // ---- what is left to send ----
 
     /** See {@link HeldOutput#addedHolds}. */

@@ -656,6 +656,12 @@ public final class Connection extends ChannelInboundHandlerAdapter {
         loop().execute(this::closeNow);
     }
 
+    /** Like {@link #close}, and frees the large strings of the output at once, unless they wait for a commit. */
+    public void evict() {
+        close();
+        output.dropLargeStrings();
+    }
+
     /** Closes the connection once the replies written so far are sent. Later requests are ignored. */
     public void closeAfterReply() {
         closing = true;

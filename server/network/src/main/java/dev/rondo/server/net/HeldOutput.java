@@ -7,7 +7,9 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.WriteBufferWaterMark;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +23,18 @@ import org.jspecify.annotations.Nullable;
 final class HeldOutput {
     static final int CHUNK_BYTES = 64 * 1024;
 
-    private record Part(@Nullable Hold hold, List<byte[]> arrays, int sizeBytes) {
+    private static final class Part {
+        final @Nullable Hold hold;
+        final int sizeBytes;
+        int smallBytes; // without the large arrays
+        List<byte[]> arrays; // immutable; any thread may replace that of a large string with an empty list
+
+        Part(@Nullable Hold hold, List<byte[]> arrays, int sizeBytes) {
+            this.hold = hold;
+            this.arrays = arrays;
+            this.sizeBytes = sizeBytes;
+        }
+
         Part(byte[] bytes) {
             this(null, List.of(bytes), bytes.length);
         }
@@ -29,10 +42,16 @@ final class HeldOutput {
         boolean mayLeave() {
             return hold == null || hold.isSettled();
         }
+
+        boolean isLargeString() {
+            return hold == null && sizeBytes >= ReplyWriter.LARGE_BYTES;
+        }
     }
 
     private final LargeOutput large;
     private final Deque<Part> parts = new ArrayDeque<>();
+    /** The parts that are large strings and still have their arrays. Guarded by itself. */
+    private final Set<Part> largeStrings = new HashSet<>();
     /** Number of bytes of the first part that were sent. */
     private int sent;
 
@@ -98,29 +117,56 @@ final class HeldOutput {
     }
 
     private void added(Part part) {
+        part.smallBytes = part.sizeBytes;
         for (byte[] array : part.arrays) {
             if (array.length >= ReplyWriter.LARGE_BYTES) {
                 large.add(array);
+                part.smallBytes -= array.length;
             }
         }
-        resized(part.sizeBytes);
+        if (part.isLargeString()) {
+            synchronized (largeStrings) {
+                largeStrings.add(part);
+            }
+        }
+        resized(part.sizeBytes, part.smallBytes);
     }
 
     private void removeFirst() {
         Part part = parts.remove();
         sent = 0;
         releasedHolds += part.hold == null ? 0 : 1;
+        if (part.isLargeString()) {
+            synchronized (largeStrings) {
+                largeStrings.remove(part);
+            }
+        }
         for (byte[] array : part.arrays) {
             if (array.length >= ReplyWriter.LARGE_BYTES) {
                 large.remove(array);
             }
         }
-        resized(-part.sizeBytes);
+        resized(-part.sizeBytes, -part.smallBytes);
     }
 
-    private void resized(int byBytes) {
+    /**
+     * Frees the large strings of a connection that is being closed. No output passes the first of them. Any thread may
+     * call it: the event loop may be waiting for the slot of a write that needs this memory.
+     */
+    void dropLargeStrings() {
+        synchronized (largeStrings) {
+            for (Part part : largeStrings) {
+                part.arrays.forEach(large::remove);
+                part.arrays = List.of();
+            }
+            largeStrings.clear();
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the event loop writes
+    private void resized(int byBytes, int bySmallBytes) {
         heldBytes += byBytes;
-        smallBytes = heldBytes - large.bytes();
+        smallBytes += bySmallBytes;
     }
 
     /** Returns the next bytes that may leave, at most one chunk; null if there are none. */
@@ -145,8 +191,12 @@ final class HeldOutput {
         for (Part first = parts.peek(); first != null && first.mayLeave(); first = parts.peek()) {
             int room = CHUNK_BYTES - chunk.readableBytes();
             if (first.hold == null) {
+                List<byte[]> arrays = first.arrays;
+                if (arrays.isEmpty()) {
+                    return;
+                }
                 int count = Math.min(first.sizeBytes - sent, room);
-                chunk.writeBytes(first.arrays.get(0), sent, count);
+                chunk.writeBytes(arrays.get(0), sent, count);
                 sent += count;
                 if (sent < first.sizeBytes) {
                     return;

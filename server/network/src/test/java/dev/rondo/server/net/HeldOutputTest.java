@@ -49,6 +49,22 @@ final class HeldOutputTest {
     }
 
     @Test
+    void noOutputPassesALargeStringThatWasDropped() {
+        held.add(Ascii.bytes("before"));
+        held.add(new byte[HeldOutput.CHUNK_BYTES]);
+        held.add(Ascii.bytes("after"));
+
+        held.dropLargeStrings();
+
+        assertEquals(List.of(), held.large().arrays());
+        assertEquals("before", next());
+        assertNull(next());
+        assertEquals("after".length(), held.bytes());
+        held.clear();
+        assertEquals(0, held.bytes());
+    }
+
+    @Test
     void repliesThatDoNotFitGoOnInTheNextChunk() {
         String most = "x".repeat(HeldOutput.CHUNK_BYTES - 4);
         held.add(new Replies("ab"));

@@ -74,6 +74,7 @@ final class PeriodicTasks {
         heap.start();
         Evictor evictor = node.newEvictor();
         ClientEvictor clientEvictor = new ClientEvictor(node, config);
+        node.databases().memory().reservations().whenClientsMustGiveWay(clientEvictor::makeRoomFor);
         housekeeping.every(TICK_MS, () -> {
             pauseGate.tick(clock.nowMs());
             MemoryStats.measure(node);

@@ -13,6 +13,7 @@ import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.consensus.RaftParts;
 import dev.rondo.server.consensus.ReplicatedForm;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.psync.PrimaryRole;
 import dev.rondo.server.replicated.Group;
@@ -87,6 +88,13 @@ final class ReplicatedNode extends ClusterNode {
     public void addTo(Metrics metrics) {
         super.addTo(metrics);
         raft.status().addTo(metrics);
+    }
+
+    @Override
+    public void startTasks() {
+        NodeMemory memory = core.databases.memory();
+        core.housekeeping.every(PeriodicTasks.TICK_MS, () -> memory.limits()
+                .keptForWritesBytes(group().isPrimary() ? 0 : memory.policy().roomForCommitsBytes()));
     }
 
     @Override

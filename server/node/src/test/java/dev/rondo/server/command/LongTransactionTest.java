@@ -36,6 +36,6 @@ class LongTransactionTest {
         byte[][] arguments = Stream.of(words).map(Ascii::bytes).toArray(byte[][]::new);
         CommandSpec spec = table.named(arguments);
         runner.call.command(spec, arguments);
-        spec.body().run(runner.call);
+        runner.call.run(spec.body());
     }
 }

@@ -145,7 +145,7 @@ final class TransactionClient implements SlotTransactions.Work {
         call.begin(null, copies, to, MemoryCluster.NOW_MS);
         call.locked(null, copies.slots().get(0));
         call.command(spec, command);
-        spec.body().run(call);
+        call.run(spec.body());
         return Ascii.string(to.toByteArray());
     }
 

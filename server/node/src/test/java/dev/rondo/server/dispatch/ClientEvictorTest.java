@@ -122,6 +122,18 @@ class ClientEvictorTest {
         }
     }
 
+    @Test
+    void aClientThatHasQuitCanNotKeepItsUnreadReply() {
+        try (PlainNode node = new PlainNode("maxmemory-clients", "1mb")) {
+            WireClient admin = withLargeList(node);
+            WireClient reader = node.connect();
+            reader.sendTogether("LPOP large", "QUIT");
+
+            await().until(() -> admin.call("EXISTS", "large").equals(0L));
+            await().until(() -> info(admin, "connected_clients").equals("connected_clients:1"));
+        }
+    }
+
     private static WireClient withLargeList(PlainNode node) {
         WireClient client = node.connect();
         client.call("CLIENT", "NO-EVICT", "ON");

@@ -195,7 +195,7 @@ final class SourceApplier {
         call.keyspace(databases.get(command.database()));
         call.command(spec, command.arguments());
         try {
-            spec.body().run(call);
+            call.run(spec.body());
         } catch (CommandException e) {
             reply.error(e.getMessage());
         } catch (RuntimeException | Error e) {

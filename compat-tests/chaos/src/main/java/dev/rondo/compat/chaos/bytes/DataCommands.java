@@ -97,14 +97,13 @@ final class DataCommands {
             call.locked(slot, slot);
             call.command(spec, tagged);
             try {
-                spec.body().run(call);
+                call.run(spec.body());
             } catch (CommandException e) {
                 reply.error(e.getMessage());
             }
             call.effects().collect();
             call.commit();
         } finally {
-            call.memory().release();
             slot.unlock();
         }
         return reply.toByteArray();

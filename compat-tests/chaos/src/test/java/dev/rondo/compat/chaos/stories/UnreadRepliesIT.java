@@ -36,9 +36,13 @@ class UnreadRepliesIT {
                 }
                 primary.ask("DEL", key);
             }
+            assertEquals(
+                    300_000_001,
+                    primary.ask("SETRANGE", "largest", "300000000", "x").asLong());
             for (ServerProcess replica : replicas) {
                 assertTrue(replica.isAlive(), replica::tail);
                 try (RespConnection client = RondoGroup.local(replica)) {
+                    await().until(() -> client.command("EXISTS", "largest").asLong() == 1);
                     assertFalse(client.command("INFO", "stats").asText().contains("evicted_clients:0"));
                 }
             }

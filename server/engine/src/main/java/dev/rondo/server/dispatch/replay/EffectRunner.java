@@ -97,7 +97,7 @@ public final class EffectRunner {
         reply.clearError();
         call.command(spec, command);
         try {
-            body.run(call);
+            call.run(body);
         } catch (CommandException e) {
             reply.error(e.getMessage());
         } catch (RuntimeException | StackOverflowError | AssertionError e) {

@@ -538,7 +538,7 @@ public final class MemoryCluster {
                 }
                 call.command(spec, command);
                 if (!new Quarantine(databases).blocks(database, spec, command)) {
-                    spec.body().run(call);
+                    call.run(spec.body());
                 }
                 call.effects().collect();
                 call.commit();

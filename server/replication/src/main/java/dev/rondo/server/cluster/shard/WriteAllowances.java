@@ -111,7 +111,7 @@ final class WriteAllowances {
         peers.keySet().retainAll(others);
         peers.values().removeIf(peer -> now.atNs() - peer.atNs >= VALID_NS);
         reportedShareBytes = shareBytes(now, now.freeBytes());
-        memory.limits().grantedBytes(now.followed().isEmpty() ? 0 : Math.max(0, reportedShareBytes));
+        memory.limits().keptForWritesBytes(now.followed().isEmpty() ? 0 : Math.max(0, reportedShareBytes));
         limits.request(now, this::reportOf);
         applyGrants(now, reportedShareBytes);
         Map<NodeId, Report> reports = new HashMap<>();

@@ -27,57 +27,60 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- For the modules inside rondo-junit. They run in the JVMs of other projects, and many of these have Java 17. -->
+    <embedded.release>17</embedded.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
-    <netty.version>4.2.21.Final</netty.version>
-    <jgroups.version>5.5.7.Final</jgroups.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <jgroups.version>5.5.9.Final</jgroups.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
     <jedis.version>8.0.2</jedis.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <async-profiler.version>4.1</async-profiler.version>
-    <grpc.version>1.85.1</grpc.version>
-    <error-prone-annotations.version>2.50.0</error-prone-annotations.version>
-    <redisson.version>4.7.0</redisson.version>
-    <spring-data-redis.version>4.1.2</spring-data-redis.version>
-    <reactor.version>3.6.6</reactor.version>
-    <selenium.version>4.53.0</selenium.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <async-profiler.version>4.6</async-profiler.version>
+    <grpc.version>1.86.0</grpc.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
+    <redisson.version>4.9.0</redisson.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <reactor.version>3.9.1</reactor.version>
+    <selenium.version>4.55.0</selenium.version>
     <guava.version>33.8.0-jre</guava.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
-    <jackson.version>2.23.0</jackson.version>
-    <re2j.version>1.8</re2j.version>
-    <fabric8.version>7.4.0</fabric8.version>
-    <gson.version>2.14.0</gson.version>
-    <maven-artifact.version>3.9.6</maven-artifact.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <jackson.version>2.23.1</jackson.version>
+    <re2j.version>1.9</re2j.version>
+    <fabric8.version>8.0.0</fabric8.version>
+    <gson.version>2.15.0</gson.version>
+    <maven-artifact.version>3.10.3</maven-artifact.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <compress-lzf.version>1.2.1</compress-lzf.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <prometheus.version>1.10.0</prometheus.version>
     <!-- The path in console.PageFiles has the same version. -->
     <uplot.version>1.6.30</uplot.version>
     <jspecify.version>1.0.1</jspecify.version>
 
-    <junit.version>5.14.4</junit.version>
+    <junit.version>6.1.3</junit.version>
     <jqwik.version>1.10.1</jqwik.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.12.10</nullaway.version>
-    <palantir.version>2.74.0</palantir.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <palantir.version>2.103.0</palantir.version>
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
     <test.forks>3</test.forks>
     <test.agent />
     <!-- The tags of the tests that are left out. ./rondo test chooses them by its tier, and by what is installed. -->
     <excluded.tags>redis8,valkey,s3,node,python,resp3,applications,spring,browser,helm,haproxy,tools</excluded.tags>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
-    <!-- As in the launcher, Netty may use Unsafe on Java 24 and newer. Otherwise it leaves garbage. -->
+    <!-- As in the launcher, Netty may use Unsafe. Otherwise it leaves garbage. -->
     <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow</test.jvm>
     <!-- The result of a test does not depend on the user's language and environment. -->
     <test.locale>-Dfile.encoding=UTF-8 -Duser.language=en -Duser.country=US</test.locale>
@@ -403,7 +406,7 @@
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
-        <artifactId>archunit-junit5</artifactId>
+        <artifactId>archunit-junit6</artifactId>
         <version>${archunit.version}</version>
       </dependency>
       <dependency>
@@ -472,19 +475,19 @@
         </plugin>
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.1</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <proc>none</proc>
@@ -496,7 +499,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm} ${test.locale} @{test.agent} -Drondo.hash-seed=1</argLine>
@@ -506,7 +509,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.jvm} ${test.locale}</argLine>
@@ -541,7 +544,7 @@
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -552,24 +555,22 @@
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
-          <groupId>com.github.os72</groupId>
-          <artifactId>protoc-jar-maven-plugin</artifactId>
-          <version>3.11.4</version> <!-- runs on Maven 3.6.3, which Ubuntu 22.04 has -->
+          <groupId>io.github.ascopes</groupId>
+          <artifactId>protobuf-maven-plugin</artifactId>
+          <version>5.1.14</version>
           <configuration>
-            <protocArtifact>com.google.protobuf:protoc:${protobuf.version}</protocArtifact>
-            <inputDirectories>
-              <inputDirectory>src/main/proto</inputDirectory>
-            </inputDirectories>
-            <outputDirectory>${project.build.directory}/generated-sources/protobuf</outputDirectory>
-            <outputOptions>lite</outputOptions>
+            <protoc>${protobuf.version}</protoc>
+            <liteOnly>true</liteOnly>
+            <ignoreProjectDependencies>true</ignoreProjectDependencies>
+            <embedSourcesInClassOutputs>false</embedSourcesInClassOutputs>
           </configuration>
           <executions>
             <execution>
               <goals>
-                <goal>run</goal>
+                <goal>generate</goal>
               </goals>
             </execution>
           </executions>
@@ -577,7 +578,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.0.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -590,10 +591,34 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>tools</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>
-    <!-- ./rondo lint: the format check and static analysis. Java 17, 21 and 25 find no fault. -->
+    <!-- ./rondo lint: the format check and static analysis. -->
     <profile>
       <id>lint</id>
       <properties>
@@ -605,7 +630,6 @@
         <plugins>
           <plugin>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.6.2</version>
             <executions>
               <execution>
                 <goals>
@@ -750,7 +774,7 @@
         <plugins>
           <plugin>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -761,7 +785,7 @@
           </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <version>3.12.0</version>
             <configuration>
               <doclint>all,-missing</doclint>
               <quiet>true</quiet>

@@ -108,8 +108,8 @@ prepare_s3() {
 prepare_node() {
     folder=$root/compat-tests/clients/src/test/node
     node_major=$(env -i PATH="$PATH" node --version 2>/dev/null </dev/null | sed -n 's/^v\([0-9]*\).*/\1/p')
-    if [ "${node_major:-0}" -lt 20 ] || ! has_programs npm; then
-        missing="ioredis, node-redis, BullMQ, and tests that combine them with others. Install Node.js, 20 or newer, and npm."
+    if [ "${node_major:-0}" -lt 26 ] || ! has_programs npm; then
+        missing="ioredis, node-redis, BullMQ, and tests that combine them with others. Install Node.js, 26 or newer, and npm."
     elif [ ! "$folder/node_modules/.package-lock.json" -nt "$folder/package-lock.json" ]; then
         echo "Installing ioredis, node-redis and BullMQ with npm..." >&2
         mkdir -p "$root/target"

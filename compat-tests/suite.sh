@@ -77,7 +77,7 @@ record() {
 
 choose_lint() {
     if [ "$java_major" -gt 25 ]; then
-        record "not run: The format check and static analysis. They depend on the compiler, and need Java 17 to 25."
+        record "not run: The format check and static analysis. They depend on the compiler, and need Java 25."
     else
         lint_log=$root/target/lint.log
         rm -f "$lint_log.passed"

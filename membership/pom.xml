@@ -15,6 +15,7 @@
   <description>Members, the hash ring, the slot table and the cluster bus</description>
 
   <properties>
+    <maven.compiler.release>${embedded.release}</maven.compiler.release>
     <!-- These tests mostly wait. -->
     <test.forks>6</test.forks>
     <!-- The others compute for long. With the JVM's own thresholds, optimizing would take half of all time. -->
@@ -50,8 +51,8 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>com.github.os72</groupId>
-        <artifactId>protoc-jar-maven-plugin</artifactId>
+        <groupId>io.github.ascopes</groupId>
+        <artifactId>protobuf-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -34,6 +34,10 @@
     <module>junit</module>
   </modules>
 
+  <properties>
+    <maven.compiler.release>${embedded.release}</maven.compiler.release>
+  </properties>
+
   <build>
     <plugins>
       <plugin>

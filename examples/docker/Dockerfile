@@ -1,6 +1,6 @@
 # An image on a base of your choice, instead of the one that ./rondo dist makes. It is built from the archive:
 # docker build -t rondo:0.1.0-SNAPSHOT -f examples/docker/Dockerfile target/dist
-FROM eclipse-temurin:21-jre
+FROM eclipse-temurin:25-jre
 ADD rondo-*.tar.gz /opt/
 # The launcher archives the classes that a start needs, so that containers start faster.
 RUN mv /opt/rondo-* /opt/rondo \

@@ -14,6 +14,10 @@
   <name>Rondo command line</name>
   <description>The program: rondo server, demo, admin, import and export</description>
 
+  <properties>
+    <maven.compiler.release>25</maven.compiler.release> <!-- rondo-junit does not have this module -->
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
@@ -56,7 +60,7 @@
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
+      <artifactId>archunit-junit6</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -105,7 +109,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.7.1</version>
+            <version>2.11.0</version>
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <excludedScopes>test</excludedScopes>

@@ -15,7 +15,8 @@
   <description>Rondo inside tests with JUnit Jupiter or Spring Boot. One jar, which has its libraries under other names</description>
 
   <properties>
-    <!-- The oldest generation that is supported. ReleaseIT tries the newest one. -->
+    <!-- The oldest generations that are supported. ReleaseIT tries the newest ones. -->
+    <junit.version>5.14.4</junit.version>
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>
   </properties>
@@ -99,7 +100,7 @@
       <!-- Two files of JGroups name its classes, and the next plugin changes no text. -->
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.2.0</version>
         <executions>
           <execution>
             <phase>prepare-package</phase>

@@ -11,7 +11,7 @@ out=target/dist
 cd "$(dirname "$0")/../.."
 
 [ -x "$jar_tool" ] || {
-    echo "rondo: there is no $jar_tool. To make packages, install a JDK, 17 or newer." >&2
+    echo "rondo: there is no $jar_tool. To make packages, install a JDK, 25 or newer." >&2
     exit 1
 }
 

@@ -16,8 +16,7 @@ user=10001
 launcher_needs="sh cat cksum dirname grep head mv readlink rm sed"
 # What ldd can't see: the libraries that Netty's native transport needs, and those with which glibc resolves names.
 loaded_later="libdl.so.2 libpthread.so.0 librt.so.1 libnss_dns.so.2 libnss_files.so.2"
-# Not every version of Java has all of them.
-modules='java\.(base|logging|management|naming|security\.sasl|sql|xml)|jdk\.(crypto\.ec|management|net|random|unsupported)'
+modules=java.logging,java.naming,java.security.sasl,java.sql,java.xml,jdk.management,jdk.net,jdk.unsupported
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -27,8 +26,7 @@ layout=$work/layout
 mkdir -p "$system" "$layout/blobs/sha256"
 
 add_java() {
-    "$jdk/bin/jlink" --no-header-files --no-man-pages --output "$system/opt/java" \
-        --add-modules "$("$jdk/bin/java" --list-modules | cut -d @ -f 1 | grep -xE "$modules" | paste -s -d ,)"
+    "$jdk/bin/jlink" --no-header-files --no-man-pages --output "$system/opt/java" --add-modules $modules
 }
 
 # Prints the files of this machine that the image needs.

@@ -13,8 +13,7 @@ import redis.clients.jedis.RedisClusterClient;
  */
 public final class DelayedQueue {
     /** Takes the first job that is due. KEYS: queue; ARGV: time now, end of the lease. */
-    private static final String TAKE =
-            """
+    private static final String TAKE = """
             local due = redis.call('ZRANGE', KEYS[1], '-inf', ARGV[1], 'BYSCORE', 'LIMIT', 0, 1)
             if due[1] then
                 redis.call('ZADD', KEYS[1], ARGV[2], due[1])

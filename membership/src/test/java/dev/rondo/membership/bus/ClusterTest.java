@@ -216,8 +216,9 @@ class ClusterTest {
         eventually(() -> cluster.isSettled(servers, 1));
         FakeServer leaving = servers.get(1);
         leaving.cluster().setState(MemberState.LEAVING);
-        eventually(() -> servers.stream().allMatch(s -> s.table().ranges().stream()
-                .noneMatch(range -> s.table().isOwner(leaving.id(), range.first()))));
+        eventually(() -> servers.stream()
+                .allMatch(s -> s.table().ranges().stream()
+                        .noneMatch(range -> s.table().isOwner(leaving.id(), range.first()))));
         assertEquals(Set.of(0, 8192), shares(servers.get(0).table()));
     }
 

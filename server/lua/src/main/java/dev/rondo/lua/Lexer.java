@@ -90,12 +90,11 @@ final class Lexer {
     }
 
     private SyntaxError error(String message, Token near, int nearSingle) {
-        String shown =
-                switch (near) {
-                    case NAME, STRING, NUMBER -> LuaString.cString(text.toByteArray());
-                    case SINGLE -> name(nearSingle);
-                    default -> near.text;
-                };
+        String shown = switch (near) {
+            case NAME, STRING, NUMBER -> LuaString.cString(text.toByteArray());
+            case SINGLE -> name(nearSingle);
+            default -> near.text;
+        };
         return bareError(message + " near '" + shown + "'");
     }
 

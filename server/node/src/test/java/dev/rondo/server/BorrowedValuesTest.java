@@ -68,12 +68,11 @@ class BorrowedValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"single", "async", "raft"})
     void logsHaveTheValues(String form, @TempDir Path folder) throws Exception {
-        String[] directives =
-                switch (form) {
-                    case "single" -> new String[] {"appendonly", "yes"};
-                    case "async" -> PlainNode.clusterOfOne("appendonly", "yes");
-                    default -> PlainNode.clusterOfOne("commit-mode", form);
-                };
+        String[] directives = switch (form) {
+            case "single" -> new String[] {"appendonly", "yes"};
+            case "async" -> PlainNode.clusterOfOne("appendonly", "yes");
+            default -> PlainNode.clusterOfOne("commit-mode", form);
+        };
         Map<String, String> stored;
         try (RondoServer server = PlainNode.on(folder, directives);
                 WireClient client = new WireClient(server.port())) {

@@ -180,8 +180,10 @@ class GatewayRequestsTest {
         }
         List<WireClient> direct = List.of(node.connect(), other.connect());
         assertEquals(0L, client.call("DBSIZE")); // the gateway has had time to send what it has read
-        await().atMost(PATIENCE).until(() -> direct.stream()
-                .noneMatch(each -> String.valueOf(each.call("CLIENT", "LIST")).contains("cmd=watch")));
+        await().atMost(PATIENCE)
+                .until(() -> direct.stream()
+                        .noneMatch(each ->
+                                String.valueOf(each.call("CLIENT", "LIST")).contains("cmd=watch")));
     }
 
     @Test
@@ -204,8 +206,9 @@ class GatewayRequestsTest {
 
     private static void awaitOneClientOverTheLimit() {
         try (WireClient direct = node.connect()) {
-            await().atMost(PATIENCE).until(() -> String.valueOf(direct.call("INFO", "stats"))
-                    .contains("client_output_buffer_limit_disconnections:1\r"));
+            await().atMost(PATIENCE)
+                    .until(() -> String.valueOf(direct.call("INFO", "stats"))
+                            .contains("client_output_buffer_limit_disconnections:1\r"));
             assertEquals("OK", direct.call("CONFIG", "RESETSTAT"));
         }
     }

@@ -14,8 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A key is checked for each of its uses. A script can pass one and the same array for several arguments. */
 class KeyPermissionsTest {
     /** Runs ARGV as a command, with one Lua string for all equal words. */
-    private static final String WITH_SHARED_WORDS =
-            """
+    private static final String WITH_SHARED_WORDS = """
             local first = {}
             for i, word in ipairs(ARGV) do
                 first[word] = first[word] or word

@@ -11,8 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script that reads the whole keyspace sees one state of it. */
 class KeyspaceInScriptsTest {
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             redis.call(%s)
             redis.call('PUBLISH', 'read', '')
             while redis.call('PUBSUB', 'NUMSUB', 'end')[2] == 0 do end

@@ -108,11 +108,12 @@ class PromisesTest {
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
             JavacTask task = (JavacTask)
                     compiler.getTask(null, files, null, null, null, files.getJavaFileObjectsFromPaths(named));
-            task.parse().forEach(unit -> unit.getTypeDecls().forEach(type -> {
-                if (type instanceof ClassTree top) {
-                    addTests(top.getSimpleName().toString(), top, Tier.CI, tiers);
-                }
-            }));
+            task.parse()
+                    .forEach(unit -> unit.getTypeDecls().forEach(type -> {
+                        if (type instanceof ClassTree top) {
+                            addTests(top.getSimpleName().toString(), top, Tier.CI, tiers);
+                        }
+                    }));
         }
         return tiers;
     }
@@ -160,8 +161,7 @@ class PromisesTest {
     @BeforeEach
     void writeSamples(@TempDir Path module) throws IOException {
         Path tests = Files.createDirectories(module.resolve("src/test"));
-        String sample =
-                """
+        String sample = """
                 class SampleTest {
                     @Test void runs() {}
                     @Test @Tag("soak") void soaks() {}

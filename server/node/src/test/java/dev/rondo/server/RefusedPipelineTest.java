@@ -106,8 +106,7 @@ class RefusedPipelineTest {
         refusesNext.set(false);
         WireClient other = node.connect();
         other.call("SUBSCRIBE", "begun");
-        String script =
-                """
+        String script = """
                 redis.call('INCR', KEYS[1])
                 redis.call('PUBLISH', 'begun', '')
                 while redis.call('PUBSUB', 'NUMSUB', 'go')[2] == 0 do end

@@ -19,8 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class UnfinishedWritesTest {
     private static final int ROUNDS = 10;
     /** Deletes its key, and writes it again when the channel "go" has a subscriber. */
-    private static final String REWRITE =
-            """
+    private static final String REWRITE = """
             redis.call('DEL', KEYS[1])
             redis.call('PUBLISH', 'deleted', '')
             while redis.call('PUBSUB', 'NUMSUB', 'go')[2] == 0 do end

@@ -29,8 +29,7 @@ class WaitingForScriptsTest {
 
     private static final String LOOP = "redis.call('GET', KEYS[1]) for i = 1, tonumber(ARGV[1]) do end return 1";
     /** With the argument "long", it outlasts its time on an event loop, and runs until "end" has a subscriber. */
-    private static final String SHORT_OR_LONG =
-            """
+    private static final String SHORT_OR_LONG = """
             redis.call('GET', KEYS[1])
             if ARGV[1] == 'long' then
               for i = 1, 1e6 do end

@@ -22,8 +22,7 @@ final class Chart {
     /** The axis goes from 1/32 to 32. Longer bars are cut. */
     private static final int DOUBLINGS = 5;
 
-    private static final String STYLE =
-            """
+    private static final String STYLE = """
             <style>
             text { font: 13px sans-serif; fill: #1f2328 }
             .heading { font-weight: bold } .number { text-anchor: end } .tick { text-anchor: middle }
@@ -65,17 +64,11 @@ final class Chart {
         }
         axis();
         int height = y + MARGIN;
-        return String.format(
-                Locale.ROOT,
-                """
+        return String.format(Locale.ROOT, """
                 <svg xmlns='http://www.w3.org/2000/svg' width='%1$d' height='%2$d' viewBox='0 0 %1$d %2$d'>
                 %3$s<rect class='page' width='%1$d' height='%2$d' rx='6'/>
                 %4$s</svg>
-                """,
-                WIDTH,
-                height,
-                STYLE,
-                body);
+                """, WIDTH, height, STYLE, body);
     }
 
     private void axis() {

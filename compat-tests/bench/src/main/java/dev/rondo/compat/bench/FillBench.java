@@ -124,8 +124,10 @@ final class FillBench implements Callable<Integer> {
             try (SteadyClients clients = warmClients(RedisClient.create(address(primary)), keys)) {
                 clients.count();
                 replica.ask("REPLICAOF", "127.0.0.1", Integer.toString(primary.port()));
-                Result result = measure(List.of(primary, replica), clients, () -> info(replica, "replication")
-                        .contains("master_link_status:up"));
+                Result result = measure(
+                        List.of(primary, replica),
+                        clients,
+                        () -> info(replica, "replication").contains("master_link_status:up"));
                 Pipelines.requireKeys(keys, List.of(replica));
                 return result;
             }

@@ -10,8 +10,7 @@ import java.util.HexFormat;
 final class ScriptLoad implements Load {
     private static final int QUEUES = 16;
     private static final int JOB_BYTES = 100;
-    private static final String SCRIPT =
-            """
+    private static final String SCRIPT = """
             local queue, job = KEYS[1], ARGV[1]
             redis.call('HSET', queue .. job, 'data', ARGV[2], 'options', cmsgpack.pack({attempts = 3, id = job}))
             redis.call('LPUSH', queue .. 'waiting', job)

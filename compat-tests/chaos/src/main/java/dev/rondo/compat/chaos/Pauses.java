@@ -106,8 +106,9 @@ final class Pauses implements Callable<Integer> {
     }
 
     private static void awaitGoing(List<WritingClient> clients) {
-        Awaitility.await().atMost(PATIENCE).until(() -> clients.stream()
-                .allMatch(client -> client.pause().presentMs() < GOING_MS));
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> clients.stream().allMatch(client -> client.pause().presentMs() < GOING_MS));
     }
 
     private List<WritingClient> clients(ChaosCluster cluster) {

@@ -68,9 +68,12 @@ final class Resize implements Callable<Integer> {
 
     private int run(ChaosCluster cluster, Stock stock, JedisLoad load, SteadyWrites beside) {
         double bytesPerKey = (double) stock.bytes() / keys;
-        Moves moves = new Moves(cluster, load, () -> Arrays.stream(cluster.keyCounts())
-                .mapToDouble(count -> count * bytesPerKey)
-                .toArray());
+        Moves moves = new Moves(
+                cluster,
+                load,
+                () -> Arrays.stream(cluster.keyCounts())
+                        .mapToDouble(count -> count * bytesPerKey)
+                        .toArray());
         load.start();
         moves.quiet("warm up", Duration.ofSeconds(beforeSeconds));
         load.forgetPhases();

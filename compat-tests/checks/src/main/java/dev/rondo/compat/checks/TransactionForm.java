@@ -16,8 +16,7 @@ enum TransactionForm {
     SCRIPT;
 
     private static final int DATABASES = 16;
-    private static final String SOURCE =
-            """
+    private static final String SOURCE = """
             local replies = {}
             for i, command in ipairs(ARGV) do
               local words = {}

@@ -53,7 +53,11 @@ public final class Verdict {
      * @param after the last fault before the loss was noticed, or null if there was none
      * @param excuse the fault that may cause this loss in the commit mode, or null if the loss is a violation
      */
-    public record Loss(long acknowledgedNs, int node, @Nullable Fault after, @Nullable Fault excuse) {}
+    public record Loss(
+            long acknowledgedNs,
+            int node,
+            @Nullable Fault after,
+            @Nullable Fault excuse) {}
 
     /** All acknowledged writes that are lost, including those that are no violation. */
     public List<Loss> losses() {

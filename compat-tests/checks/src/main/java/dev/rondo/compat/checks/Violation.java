@@ -10,7 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param op the write, or null if the violation is not about one write
  * @param sinceFaultMs time from the beginning of that fault until the write was acknowledged
  */
-record Violation(What what, String occasion, @Nullable KeyLog log, @Nullable Op op, double sinceFaultMs, String words) {
+record Violation(
+        What what,
+        String occasion,
+        @Nullable KeyLog log,
+        @Nullable Op op,
+        double sinceFaultMs,
+        String words) {
     /** The kinds of violations. */
     enum What {
         /** An acknowledged write is missing. */

@@ -18,14 +18,12 @@ record BackupTool(int exitCode, String output) {
         String[] words = Stream.of(arguments).map(Object::toString).toArray(String[]::new);
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8);
-        int exitCode =
-                switch (subcommand) {
-                    case "backup" ->
-                        BackupCommand.run(new CommandLine(BackupCommand.spec()).parseArgs(words), out, out);
-                    case "restore" -> Restore.run(new CommandLine(Restore.spec()).parseArgs(words), out, out);
-                    case "export" -> Export.run(new CommandLine(Export.spec()).parseArgs(words), out, out);
-                    default -> throw new IllegalArgumentException(subcommand);
-                };
+        int exitCode = switch (subcommand) {
+            case "backup" -> BackupCommand.run(new CommandLine(BackupCommand.spec()).parseArgs(words), out, out);
+            case "restore" -> Restore.run(new CommandLine(Restore.spec()).parseArgs(words), out, out);
+            case "export" -> Export.run(new CommandLine(Export.spec()).parseArgs(words), out, out);
+            default -> throw new IllegalArgumentException(subcommand);
+        };
         return new BackupTool(exitCode, said.toString(StandardCharsets.UTF_8));
     }
 

@@ -131,9 +131,11 @@ class GatewayIT {
         cluster.kill(cluster.node(2));
         cluster.awaitServed();
         ServerProcess joined = cluster.addNode();
-        Awaitility.await().atMost(Duration.ofSeconds(60)).ignoreExceptions().until(() -> SERVES.matcher(
-                        joined.ask("INFO", "cluster").asText())
-                .find());
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .ignoreExceptions()
+                .until(() ->
+                        SERVES.matcher(joined.ask("INFO", "cluster").asText()).find());
         isOver.set(true);
         int uncertain = writer.join();
         assertTrue(uncertain <= 1, uncertain + " writes with an unknown outcome");

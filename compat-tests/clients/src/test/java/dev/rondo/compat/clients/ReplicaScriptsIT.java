@@ -46,9 +46,10 @@ class ReplicaScriptsIT {
             }
             if (cluster.isRaft()) { // changes don't wait for scripts, and WAIT does not wait until they are applied
                 Reply last = Reply.bulk("5000");
-                Awaitility.await().until(() -> replica.command("EVAL_RO", READS_TWICE, "1", "n")
-                        .asList()
-                        .equals(List.of(last, last)));
+                Awaitility.await()
+                        .until(() -> replica.command("EVAL_RO", READS_TWICE, "1", "n")
+                                .asList()
+                                .equals(List.of(last, last)));
                 return;
             }
             assertTrue(seen.size() > 10, () -> "the replica does not follow between the scripts: " + seen);

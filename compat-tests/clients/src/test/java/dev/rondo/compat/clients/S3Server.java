@@ -22,13 +22,10 @@ final class S3Server implements AutoCloseable {
 
     S3Server(String bucket) throws IOException {
         Path folder = ServerProcess.newFolder("s3");
-        Path users = Files.writeString(
-                folder.resolve("users.json"),
-                """
+        Path users = Files.writeString(folder.resolve("users.json"), """
         {"identities": [{"name": "test", "actions": ["Admin"],
           "credentials": [{"accessKey": "%s", "secretKey": "%s"}]}]}
-        """
-                        .formatted(KEY, SECRET));
+        """.formatted(KEY, SECRET));
         List<Integer> ports = RondoNodes.freePorts(4); // gRPC takes their bus ports
         List<String> command = List.of(
                 "weed",

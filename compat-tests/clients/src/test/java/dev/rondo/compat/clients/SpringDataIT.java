@@ -230,8 +230,9 @@ class SpringDataIT {
             @SuppressWarnings("unchecked")
             public <K, V> Object execute(RedisOperations<K, V> operations) throws DataAccessException {
                 RedisOperations<String, String> redis = (RedisOperations<String, String>) operations;
-                Stream.iterate(0, i -> i + 1).limit(100).forEach(i -> redis.opsForValue()
-                        .increment(driver + ":pipelined:" + i, i));
+                Stream.iterate(0, i -> i + 1)
+                        .limit(100)
+                        .forEach(i -> redis.opsForValue().increment(driver + ":pipelined:" + i, i));
                 return null;
             }
         });

@@ -16,8 +16,7 @@ import dev.rondo.compat.testkit.resp.Reply;
 
 /** The arrays of Redis 8.8. No command leaves a huge index behind, because Redis's DEBUG DIGEST visits every hole. */
 final class ArrayFamily {
-    private static final String AT_A_HUGE_INDEX =
-            """
+    private static final String AT_A_HUGE_INDEX = """
             local function run(name, ...) return redis.pcall(name, KEYS[1], ...) end
             return {run('ARSET', ARGV[1], 'a', 'b'), run('ARLEN'), run('ARSEEK', ARGV[1]), run('ARINSERT', 'c'),
                 run('ARNEXT'), run('ARLASTITEMS', 3), run('ARGREP', '+', '-', 'GLOB', '?'), run('DEL')}

@@ -98,7 +98,10 @@ public final class ClusterTester {
             ServerProcess primary,
             ReplicaCheck copies) {
         EpisodeRunner runner = new EpisodeRunner(
-                modelPort, primary.port(), meant, (steps, model, candidate) -> EpisodeRunner.Ending.KEYSPACES
+                modelPort,
+                primary.port(),
+                meant,
+                (steps, model, candidate) -> EpisodeRunner.Ending.KEYSPACES
                         .compare(steps, model, candidate)
                         .or(() -> compareCopies(steps, candidate, tags, copies)));
         DifferentialTester.Result result = new DifferentialTester(runner, generator(tags), EPISODE_LENGTH)

@@ -37,8 +37,10 @@ public final class DiskTester {
         try (ServerProcess redis = RedisServers.plain(forModel);
                 ServerProcess rondo = RondoNodes.plain(WITH_LOG)) {
             EpisodeRunner runner = new EpisodeRunner(
-                    redis.port(), rondo.port(), meant, (steps, model, candidate) -> new KeyspaceComparison(
-                                    model, candidate)
+                    redis.port(),
+                    rondo.port(),
+                    meant,
+                    (steps, model, candidate) -> new KeyspaceComparison(model, candidate)
                             .values(steps)
                             .or(() -> exchange(
                                     steps, model, redis.folder(), rondo.folder().resolve("data")))

@@ -188,12 +188,11 @@ public final class EpisodeRunner {
 
     private static Optional<Mismatch> compareEvents(
             List<Step> pipeline, int lastIndex, Model kind, Side model, Side candidate) {
-        Predicate<String> mayDiffer =
-                switch (kind) {
-                    case OLDER_REDIS -> OlderRedisDifferences.events(pipeline);
-                    case REDIS -> Differences.events(pipeline);
-                    case VALKEY -> ValkeyDifferences.events(pipeline);
-                };
+        Predicate<String> mayDiffer = switch (kind) {
+            case OLDER_REDIS -> OlderRedisDifferences.events(pipeline);
+            case REDIS -> Differences.events(pipeline);
+            case VALKEY -> ValkeyDifferences.events(pipeline);
+        };
         List<String> expected = model.takeEvents();
         List<String> actual = candidate.takeEvents();
         expected.removeIf(mayDiffer);

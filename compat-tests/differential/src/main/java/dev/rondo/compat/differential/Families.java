@@ -42,17 +42,16 @@ public final class Families {
 
     /** All families that a server knows. A run can choose some of them by name. */
     public static List<CommandFamily> of(Model model) {
-        List<CommandFamily> newer =
-                switch (model) {
-                    case OLDER_REDIS -> List.of();
-                    case REDIS ->
-                        List.of(
-                                Redis8AndValkeyFamilies.ofBoth(),
-                                Redis8AndValkeyFamilies.ofRedis(),
-                                Redis8StreamFamily.streams(),
-                                ArrayFamily.arrays());
-                    case VALKEY -> List.of(Redis8AndValkeyFamilies.ofBoth(), Redis8AndValkeyFamilies.ofValkey());
-                };
+        List<CommandFamily> newer = switch (model) {
+            case OLDER_REDIS -> List.of();
+            case REDIS ->
+                List.of(
+                        Redis8AndValkeyFamilies.ofBoth(),
+                        Redis8AndValkeyFamilies.ofRedis(),
+                        Redis8StreamFamily.streams(),
+                        ArrayFamily.arrays());
+            case VALKEY -> List.of(Redis8AndValkeyFamilies.ofBoth(), Redis8AndValkeyFamilies.ofValkey());
+        };
         return Stream.concat(common().stream(), newer.stream()).toList();
     }
 

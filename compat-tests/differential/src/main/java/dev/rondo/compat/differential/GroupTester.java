@@ -30,8 +30,10 @@ final class GroupTester {
 
     static EpisodeRunner runner(int modelPort, RondoGroup group, Differences meant) {
         return new EpisodeRunner(
-                modelPort, group.replicas().get(0).port(), meant, (steps, model, candidate) -> differenceOfDigests(
-                                group.nodes(), PATIENCE)
+                modelPort,
+                group.replicas().get(0).port(),
+                meant,
+                (steps, model, candidate) -> differenceOfDigests(group.nodes(), PATIENCE)
                         .map(difference -> new Mismatch(steps, "digests", difference))
                         .or(() -> EpisodeRunner.Ending.KEYSPACES.compare(steps, model, candidate)));
     }

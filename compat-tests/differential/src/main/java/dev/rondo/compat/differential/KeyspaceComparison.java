@@ -242,19 +242,18 @@ final class KeyspaceComparison {
      * @param isCopy whether the value has come from a file, a DUMP or a primary
      */
     private Aspect readerOf(String type, String key, boolean isCopy) {
-        ReplyRule rule =
-                switch (type) {
-                    case "hash" -> ReplyRule.UNORDERED_PAIRS;
-                    case "set" -> ReplyRule.UNORDERED;
-                    // Before 7.2, a large ZADD lost the sign of minus zero while the set was still compact.
-                    case "zset" -> ReplyRule.CLOSE_BUT_FOR_MINUS_ZERO;
-                    case "stream" ->
-                        (expected, actual) -> isCopy
-                                ? StreamReplies.sameCopy(kind, expected, actual)
-                                : StreamReplies.sameTo(kind, expected, actual);
-                    case "string" -> KeyspaceComparison::sameOrCut;
-                    default -> ReplyRule.EXACT;
-                };
+        ReplyRule rule = switch (type) {
+            case "hash" -> ReplyRule.UNORDERED_PAIRS;
+            case "set" -> ReplyRule.UNORDERED;
+            // Before 7.2, a large ZADD lost the sign of minus zero while the set was still compact.
+            case "zset" -> ReplyRule.CLOSE_BUT_FOR_MINUS_ZERO;
+            case "stream" ->
+                (expected, actual) -> isCopy
+                        ? StreamReplies.sameCopy(kind, expected, actual)
+                        : StreamReplies.sameTo(kind, expected, actual);
+            case "string" -> KeyspaceComparison::sameOrCut;
+            default -> ReplyRule.EXACT;
+        };
         return new Aspect(WholeValue.reader(type, key), rule);
     }
 

@@ -50,9 +50,10 @@ class AppendOnlyFilesIT {
     }
 
     private static long append(AofWriter writer, int database, String... commands) {
-        return writer.append(database, commands.length, i -> Arrays.stream(commands[i].split(" "))
-                .map(Ascii::bytes)
-                .toArray(byte[][]::new));
+        return writer.append(
+                database,
+                commands.length,
+                i -> Arrays.stream(commands[i].split(" ")).map(Ascii::bytes).toArray(byte[][]::new));
     }
 
     private static String text(List<AofCommand> unit) {

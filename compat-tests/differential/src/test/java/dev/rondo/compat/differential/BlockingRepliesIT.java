@@ -292,8 +292,7 @@ class BlockingRepliesIT {
     @Test
     @Tag("redis8")
     void aServedClientTakesFromTheFirstOfItsKeys() {
-        everyReplyIsThatOfRedis(
-                """
+        everyReplyIsThatOfRedis("""
                 a~> BLPOP k1 k2 0
                 d> MULTI
                 d> RPUSH k2 y

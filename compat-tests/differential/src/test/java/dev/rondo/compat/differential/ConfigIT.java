@@ -48,8 +48,7 @@ class ConfigIT {
     /** Names and values, separated by strokes. */
     @Test
     void everyWishHasTheSameAnswer() {
-        for (String wish :
-                """
+        for (String wish : """
                 save|
                 save|900
                 save|900  1
@@ -107,9 +106,7 @@ class ConfigIT {
                 enable-debug-command|yes
                 replicaof|no one
                 unixsocketperm|700
-                """
-                        .lines()
-                        .toList()) {
+                """.lines().toList()) {
             String[] command = ("CONFIG|SET|" + wish).split("\\|", -1);
             assertEquals(SERVERS.model().command(command), SERVERS.candidate().command(command), wish);
         }

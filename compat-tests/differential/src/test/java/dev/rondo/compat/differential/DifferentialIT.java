@@ -194,9 +194,10 @@ class DifferentialIT {
 
     @Provide
     Arbitrary<List<Step>> onOneHashTag() {
-        return episodes(KeyNames.ONE_HASH_TAG).map(steps -> steps.stream()
-                .filter(step -> !step.command().namesOtherDatabase())
-                .toList());
+        return episodes(KeyNames.ONE_HASH_TAG)
+                .map(steps -> steps.stream()
+                        .filter(step -> !step.command().namesOtherDatabase())
+                        .toList());
     }
 
     @Provide

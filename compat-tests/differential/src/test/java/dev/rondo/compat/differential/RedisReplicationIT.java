@@ -67,8 +67,9 @@ class RedisReplicationIT {
         assertEquals(OK, primary.ask("SET", "mark", mark));
         eventually()
                 .untilAsserted(() -> assertEquals(
-                        Reply.bulk(mark), replica.ask("GET", "mark"), () -> replica.ask("INFO", "replication")
-                                .asText()));
+                        Reply.bulk(mark),
+                        replica.ask("GET", "mark"),
+                        () -> replica.ask("INFO", "replication").asText()));
     }
 
     private void writeAndCompare(ServerProcess primary, ServerProcess replica) {

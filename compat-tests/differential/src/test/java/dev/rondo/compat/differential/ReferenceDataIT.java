@@ -34,8 +34,7 @@ class ReferenceDataIT {
     /** Vector sets, and commands that need a cluster. */
     private static final Set<String> NOT_RUN = Set.of("vadd", "vrem", "vsetattr", "trimslots", "cluster|flushslot");
     /** Writes that the random ones lack, or that seldom succeed there. */
-    private static final String RARE_WRITES =
-            """
+    private static final String RARE_WRITES = """
         DEL _l _z _h _s; RPUSH _l 1 2 3 4 5 6 7; BLPOP _l 1; BRPOP _l 1; BRPOPLPUSH _l _m 1; LSET _l 0 9
         BLMOVE _l _m LEFT RIGHT 1; BLMPOP 1 1 _l LEFT; ZADD _z 1 a 2 b 3 c 4 d; BZPOPMIN _z 1; BZPOPMAX _z 1
         BZMPOP 1 1 _z MIN; HSET _h a 1 b 2 c 3 d 4 e 5; HEXPIRE _h 9999 FIELDS 1 a; HINCRBYFLOAT _h a 1.5
@@ -50,8 +49,7 @@ class ReferenceDataIT {
         """;
 
     /** The ids are far in the future, because each server removes expired messages of producers at its own time. */
-    private static final String RARE_WRITES_OF_REDIS =
-            """
+    private static final String RARE_WRITES_OF_REDIS = """
         DEL _t; XADD _t 9000000000000-1 f v; XADD _t 9000000000000-2 f v; XADD _t 9000000000000-3 f v
         XGROUP CREATE _t g 0; XCFGSET _t IDMP-MAXSIZE 9; XIDMPRECORD _t p i 9000000000000-1
         XREADGROUP GROUP g c STREAMS _t >; XNACK _t g FAIL IDS 1 9000000000000-1; XACKDEL _t g IDS 1 9000000000000-2
@@ -92,8 +90,9 @@ class ReferenceDataIT {
 
     private void moveInAndOut(Reference reference, String dialect) throws IOException {
         ServerProcess source = startSource(reference);
-        RandomWrites writes = new RandomWrites(Families.of(Model.at(source.port())), command -> command.toString()
-                .matches("(?is).*(flush|swapdb).*"));
+        RandomWrites writes = new RandomWrites(
+                Families.of(Model.at(source.port())),
+                command -> command.toString().matches("(?is).*(flush|swapdb).*"));
         ServerProcess model =
                 own(reference.start("--hz", "500")); // in a few cases, a replica of Redis differs from its primary
         ServerProcess rondo = own(RondoNodes.plain());

@@ -423,8 +423,7 @@ class ScriptedRepliesIT {
     @Test
     @Tag("redis8")
     void repliesThatHaveChangedAreThoseOfRedis8() {
-        everyReplyIsThatOfRedis(
-                """
+        everyReplyIsThatOfRedis("""
                 a> NOSUCH
                 a> CONFIG SET notify-keyspace-events KEq
                 a> LREM list -9223372036854775808 x
@@ -449,8 +448,7 @@ class ScriptedRepliesIT {
 
     @Test
     void aClusterRefusesInTheWordsOfRedis() {
-        String script =
-                """
+        String script = """
                 a> REPLICAOF NO ONE
                 a> FAILOVER
                 a> FAILOVER ABORT

@@ -29,7 +29,10 @@ record Setup(
         List<FaultKind> faults) {
 
     /** What the command line fixes. A null leaves the choice to the seed. */
-    record Choices(@Nullable Form form, @Nullable Mode mode, @Nullable Integer nodes) {
+    record Choices(
+            @Nullable Form form,
+            @Nullable Mode mode,
+            @Nullable Integer nodes) {
 
         static final Choices NONE = new Choices(null, null, null);
 

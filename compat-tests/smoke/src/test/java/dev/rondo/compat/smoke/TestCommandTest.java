@@ -30,8 +30,7 @@ class TestCommandTest {
             "compat-tests/prerequisites.sh",
             "compat-tests/suite.sh",
             "compat-tests/summary.awk");
-    private static final String CORE_PASSES =
-            """
+    private static final String CORE_PASSES = """
             [INFO] Building Rondo core 0.1.0-SNAPSHOT                                [4/11]
             [INFO] Tests run: 7, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 0.5 s -- in dev.rondo.server.SlotTest
             [INFO] Tests run: 7, Failures: 0, Errors: 0, Skipped: 0
@@ -65,9 +64,7 @@ class TestCommandTest {
 
     @Test
     void eachFailureHasItsMessageAndItsCommandAndNoSuccessIsShown() throws Exception {
-        mavenPrints(
-                CORE_PASSES
-                        + """
+        mavenPrints(CORE_PASSES + """
                         no line end[ERROR] dev.rondo.server.TlsTest.works(String)[2] -- Time elapsed: 1 s <<< FAILURE!
                         org.opentest4j.AssertionFailedError: expected: <1> but was: <2>
                         \tat dev.rondo.server.TlsTest.works(TlsTest.java:7)
@@ -76,8 +73,7 @@ class TestCommandTest {
                         [ERROR] Tests run: 5, Failures: 1, Errors: 1, Skipped: 0
                         [INFO] Rondo node ......................................... SUCCESS [ 25.977 s]
                         [INFO] BUILD SUCCESS
-                        """,
-                0);
+                        """, 0);
 
         String output = run(1, "-Dmode=raft", "-Dfolder=a b");
 
@@ -92,28 +88,22 @@ class TestCommandTest {
 
     @Test
     void aJvmThatDiesFailsTheRunAlthoughMavenGoesOn() throws Exception {
-        mavenPrints(
-                CORE_PASSES
-                        + """
+        mavenPrints(CORE_PASSES + """
                         [ERROR] ExecutionException The forked VM terminated without properly saying goodbye.
                         [ERROR] Crashed tests:
                         [ERROR] dev.rondo.server.RelayTest
-                        """,
-                0);
+                        """, 0);
 
         assertContains(run(1), "Rondo node: a JVM with tests has died", "./rondo test dev.rondo.server.RelayTest");
     }
 
     @Test
     void anErrorOfTheCompilerFailsTheRunAndNamesTheModulesThatWereLeft() throws Exception {
-        mavenPrints(
-                CORE_PASSES
-                        + """
+        mavenPrints(CORE_PASSES + """
                         [ERROR] /rondo/Relay.java:[6,1] reached end of file while parsing
                         [INFO] Building Rondo examples 0.1.0-SNAPSHOT                            [10/11]
                         [INFO] Rondo command line ................................. SKIPPED
-                        """,
-                1);
+                        """, 1);
 
         assertContains(run(1), "Relay.java:[6,1] reached end", "Rondo command line, because Maven stopped before it.");
     }
@@ -229,8 +219,9 @@ class TestCommandTest {
 
             assertContains(outputOf(run, 130), "rondo: interrupted.");
             // A process that has ended has no command, even if nobody has collected its exit code yet.
-            await().atMost(PATIENCE).until(() -> started.stream()
-                    .allMatch(each -> each.info().command().isEmpty()));
+            await().atMost(PATIENCE)
+                    .until(() -> started.stream()
+                            .allMatch(each -> each.info().command().isEmpty()));
         } finally {
             started.forEach(ProcessHandle::destroyForcibly);
         }

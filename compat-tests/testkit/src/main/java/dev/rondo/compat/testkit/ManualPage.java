@@ -21,8 +21,7 @@ public final class ManualPage {
     private static final int TIMEOUT_S = 300;
 
     /** redis-cli prints as in a terminal. {@code check COMMAND OUTPUT} runs a step. */
-    private static final String SESSION_FUNCTIONS =
-            """
+    private static final String SESSION_FUNCTIONS = """
             set +e
             printf '#!/bin/sh\\nexec %s --no-raw "$@"\\n' "$(command -v redis-cli)" > redis-cli
             chmod +x redis-cli

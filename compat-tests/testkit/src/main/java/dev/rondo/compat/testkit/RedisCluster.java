@@ -139,9 +139,13 @@ public final class RedisCluster implements AutoCloseable {
                 RedisServers.plainOf(program, "--cluster-enabled", "yes", "--cluster-node-timeout", "5000");
         nodes.add(added);
         manage(List.of("add-node", "127.0.0.1:" + added.port(), "127.0.0.1:" + port()));
-        Awaitility.await().atMost(Duration.ofSeconds(TIMEOUT_S)).until(() -> nodes.stream()
-                .allMatch(node -> wasComplete(node)
-                        && node.ask("CLUSTER", "INFO").asText().contains("cluster_known_nodes:" + nodes.size())));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(TIMEOUT_S))
+                .until(() -> nodes.stream()
+                        .allMatch(node -> wasComplete(node)
+                                && node.ask("CLUSTER", "INFO")
+                                        .asText()
+                                        .contains("cluster_known_nodes:" + nodes.size())));
         return added;
     }
 

@@ -93,8 +93,10 @@ public final class RondoGroup implements AutoCloseable {
     public RondoGroup awaitWhole() {
         List<String> whole =
                 List.of("raft_pending:", "raft_replicas_in_sync:" + (running().count() - 1));
-        return await(() -> running().findAny().map(any -> this).filter(any -> running()
-                .allMatch(node -> info(node).containsAll(whole))));
+        return await(() -> running()
+                .findAny()
+                .map(any -> this)
+                .filter(any -> running().allMatch(node -> info(node).containsAll(whole))));
     }
 
     /** Sends FAILOVER, and waits until another node is the primary and the group is whole again. */

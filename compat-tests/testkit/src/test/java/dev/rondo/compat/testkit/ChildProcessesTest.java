@@ -62,8 +62,9 @@ class ChildProcessesTest {
         parent.destroy();
 
         // A dead process has no command. It counts as alive until its new parent has asked for its exit code.
-        await().atMost(Duration.ofSeconds(30)).until(() -> children.stream()
-                .allMatch(child -> child.info().command().isEmpty()));
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> children.stream()
+                        .allMatch(child -> child.info().command().isEmpty()));
     }
 
     @Test

@@ -11,8 +11,7 @@ class RedisBenchmarkOutputTest {
         for (String overall : inProgress) {
             progress.append(" \rSET: rps=7.0 (overall: " + overall + ") avg_msec=2.870 (overall: 3.080)\r");
         }
-        return progress
-                + """
+        return progress + """
                 ====== SET ======
                   multi-thread: %s
 
@@ -21,8 +20,7 @@ class RedisBenchmarkOutputTest {
                   latency summary (msec):
                           avg       min       p50       p95       p99       max
                         2.271     0.160     1.479     6.671     9.911    19.119
-                """
-                        .formatted(hasThreads ? "yes" : "no", inSummary);
+                """.formatted(hasThreads ? "yes" : "no", inSummary);
     }
 
     private static double rate(String output) {

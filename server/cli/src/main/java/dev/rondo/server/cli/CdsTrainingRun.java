@@ -31,8 +31,7 @@ final class CdsTrainingRun {
     private static final int WRITES_IN_FLIGHT = 8;
 
     /** One command in a line. Its words have no spaces. */
-    private static final String COMMANDS =
-            """
+    private static final String COMMANDS = """
             CLIENT SETNAME rehearsal
             SET string 1 EX 100 NX
             INCRBYFLOAT string 1.5

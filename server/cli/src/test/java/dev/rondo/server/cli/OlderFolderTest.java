@@ -45,8 +45,9 @@ class OlderFolderTest {
         Map<Path, String> before = SampleFolders.contentOf(parent);
 
         for (String[] form : FORMS) {
-            assertSaysWhatToDo(assertThrows(StartException.class, () -> PlainNode.on(folder, form)
-                            .close())
+            assertSaysWhatToDo(assertThrows(
+                            StartException.class,
+                            () -> PlainNode.on(folder, form).close())
                     .getMessage());
         }
         assertSaysWhatToDo(assertThrows(

@@ -544,11 +544,13 @@ final class GroupHost implements AutoCloseable {
     private void passOn(int group, PeerTable peerTable) {
         List<MemberId> ready = otherVoters(group, peerTable.ready(group, FRESH_NS));
         List<MemberId> successors = ready.isEmpty() ? otherVoters(group, peerTable.loaded(group, FRESH_NS)) : ready;
-        node.<@Nullable MemberId>execute(group, raft -> successors.stream()
-                        .filter(raft::hasCaughtUp)
-                        .skip(group % Math.max(1, successors.size()))
-                        .findFirst()
-                        .orElse(raft.readySuccessor()))
+        node.<@Nullable MemberId>execute(
+                        group,
+                        raft -> successors.stream()
+                                .filter(raft::hasCaughtUp)
+                                .skip(group % Math.max(1, successors.size()))
+                                .findFirst()
+                                .orElse(raft.readySuccessor()))
                 .thenAccept(successor -> {
                     if (successor != null) {
                         node.transfer(group, successor);

@@ -34,7 +34,10 @@ public record RaftFolder(Path path) {
     }
 
     /** The id of a cluster, and the groups of which a folder has a state. */
-    public record Contents(String cluster, List<StoredGroup> groups, @Nullable String damage) {}
+    public record Contents(
+            String cluster,
+            List<StoredGroup> groups,
+            @Nullable String damage) {}
 
     /** Whether the node has ever belonged to a cluster. Before that, the folder has no data. */
     public boolean hasCluster() {

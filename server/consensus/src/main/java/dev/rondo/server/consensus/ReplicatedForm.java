@@ -61,13 +61,12 @@ public final class ReplicatedForm extends RaftForm {
 
     /** The options of Raft for a value of the directive {@code commit-mode}. */
     public static NodeOptions optionsFor(String commitMode) {
-        Acknowledgement acknowledgement =
-                switch (commitMode) {
-                    case "async" -> Acknowledgement.AT_ONCE;
-                    case "replica" -> Acknowledgement.IN_MEMORY;
-                    case "raft" -> Acknowledgement.SYNCED;
-                    default -> throw new IllegalArgumentException(commitMode);
-                };
+        Acknowledgement acknowledgement = switch (commitMode) {
+            case "async" -> Acknowledgement.AT_ONCE;
+            case "replica" -> Acknowledgement.IN_MEMORY;
+            case "raft" -> Acknowledgement.SYNCED;
+            default -> throw new IllegalArgumentException(commitMode);
+        };
         return NodeOptions.of(1, acknowledgement, Runtime.getRuntime().maxMemory());
     }
 

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param endpoint its port for clients
  * @param transport opens links on which this node can act for any user; null for the node of the console
  */
-public record NodeAddress(String name, Endpoint endpoint, @Nullable ChannelOpener transport) {
+public record NodeAddress(
+        String name, Endpoint endpoint, @Nullable ChannelOpener transport) {
     boolean isOwn() {
         return transport == null;
     }

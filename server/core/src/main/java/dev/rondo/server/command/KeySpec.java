@@ -22,7 +22,13 @@ import org.jspecify.annotations.Nullable;
  * @param flags how the command uses the keys, in the terms of COMMAND INFO ("RW", "access", "update", ...)
  * @see <a href="https://redis.io/docs/latest/develop/reference/key-specs/">key specifications</a>
  */
-public record KeySpec(int first, int last, int step, int countAt, @Nullable String keyword, List<String> flags) {
+public record KeySpec(
+        int first,
+        int last,
+        int step,
+        int countAt,
+        @Nullable String keyword,
+        List<String> flags) {
     public static final int NO_COUNT = 0;
     private static final String ANYWHERE = "";
     private static final int[] NO_POSITIONS = {};

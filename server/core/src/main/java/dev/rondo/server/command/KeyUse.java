@@ -48,7 +48,8 @@ public record KeyUse(int database, byte[] name, boolean isWrite, boolean needsVa
     }
 
     private static boolean hasCondition(byte[][] command, int firstOption) {
-        return Stream.of(command).skip(firstOption).anyMatch(word -> CONDITIONS.stream()
-                .anyMatch(each -> Arguments.is(word, each)));
+        return Stream.of(command)
+                .skip(firstOption)
+                .anyMatch(word -> CONDITIONS.stream().anyMatch(each -> Arguments.is(word, each)));
     }
 }

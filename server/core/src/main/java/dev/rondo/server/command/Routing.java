@@ -112,14 +112,13 @@ public record Routing(RequestPolicy request, ResponsePolicy response, String err
      */
     void checkFits(CommandSpec spec) {
         boolean usesData = spec.hasKeys() || spec.isWholeKeyspace();
-        boolean fits =
-                switch (request) {
-                    case CONNECTION, ANY_NODE, SUBSCRIBERS -> !usesData && !spec.is(Flag.WRITE);
-                    case CLUSTER_STATE, ALL_NODES -> !usesData;
-                    case BY_KEYS, MULTI_SHARD -> !spec.isWholeKeyspace();
-                    case BY_CURSOR, ALL_SHARDS -> !spec.hasKeys();
-                    case UNSUPPORTED -> true;
-                };
+        boolean fits = switch (request) {
+            case CONNECTION, ANY_NODE, SUBSCRIBERS -> !usesData && !spec.is(Flag.WRITE);
+            case CLUSTER_STATE, ALL_NODES -> !usesData;
+            case BY_KEYS, MULTI_SHARD -> !spec.isWholeKeyspace();
+            case BY_CURSOR, ALL_SHARDS -> !spec.hasKeys();
+            case UNSUPPORTED -> true;
+        };
         if (!fits) {
             throw undeclared(spec, "it needs more than the scope " + request);
         }

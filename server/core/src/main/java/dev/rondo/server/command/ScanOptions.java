@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param type the name of the type that a key must have; null for any type
  * @param namesOnly whether the reply omits values or scores
  */
-public record ScanOptions(long count, @Nullable Glob pattern, @Nullable String type, boolean namesOnly) {
+public record ScanOptions(
+        long count, @Nullable Glob pattern, @Nullable String type, boolean namesOnly) {
     private static final long DEFAULT_COUNT = 10;
 
     /** Parses the options of SCAN, which follow the cursor. */

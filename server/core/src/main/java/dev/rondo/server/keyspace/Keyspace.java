@@ -163,8 +163,10 @@ public final class Keyspace {
     /** The first served slot from {@code from} on in which something may have expired; null if there is none. */
     @Nullable Slot nextWithExpired(int from, long nowMs) {
         return contents.expiries.next(
-                from, index -> contents.isExpiryDue(index, nowMs), this::slot, slot -> slot.expiry()
-                        .mayExpire());
+                from,
+                index -> contents.isExpiryDue(index, nowMs),
+                this::slot,
+                slot -> slot.expiry().mayExpire());
     }
 
     /** Like {@link ExpirySearch#findExpired} for a locked slot. Notes when the next search is due. */

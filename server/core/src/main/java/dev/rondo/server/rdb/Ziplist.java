@@ -39,13 +39,11 @@ public final class Ziplist {
         if (first < 0xc0) {
             int header = first < 0x40 ? 1 : first < 0x80 ? 2 : 5;
             check(header <= end - at);
-            long length =
-                    switch (header) {
-                        case 1 -> first;
-                        case 2 -> (first & 0x3f) << 8 | bytes[at + 1] & 0xff;
-                        default ->
-                            Integer.toUnsignedLong(Integer.reverseBytes((int) LittleEndian.read(bytes, at + 1, 4)));
-                    };
+            long length = switch (header) {
+                case 1 -> first;
+                case 2 -> (first & 0x3f) << 8 | bytes[at + 1] & 0xff;
+                default -> Integer.toUnsignedLong(Integer.reverseBytes((int) LittleEndian.read(bytes, at + 1, 4)));
+            };
             check(length <= end - at - header);
             elements.add(Arrays.copyOfRange(bytes, at + header, at + header + (int) length));
             return at + header + (int) length;
@@ -54,15 +52,14 @@ public final class Ziplist {
             elements.add(Ascii.decimal(first - 0xf1));
             return at + 1;
         }
-        int width =
-                switch (first) {
-                    case 0xfe -> 1;
-                    case 0xc0 -> 2;
-                    case 0xf0 -> 3;
-                    case 0xd0 -> 4;
-                    case 0xe0 -> 8;
-                    default -> throw damaged();
-                };
+        int width = switch (first) {
+            case 0xfe -> 1;
+            case 0xc0 -> 2;
+            case 0xf0 -> 3;
+            case 0xd0 -> 4;
+            case 0xe0 -> 8;
+            default -> throw damaged();
+        };
         check(width <= end - at - 1);
         int unused = Long.SIZE - 8 * width;
         elements.add(Ascii.decimal(LittleEndian.read(bytes, at + 1, width) << unused >> unused));

@@ -23,9 +23,7 @@ class LongDoubleTest {
 
     /** Recorded from INCRBYFLOAT of redis-server 7.0.15 on x86-64. */
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             5.,                     9007199254740993,     9007199254740998
             0.00000000000000001,    .5,                   0.50000000000000001
             1e-7,                   18446744073709551615, 18446744073709551615

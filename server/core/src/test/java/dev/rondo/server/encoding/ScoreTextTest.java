@@ -64,9 +64,7 @@ class ScoreTextTest {
 
     /** The forms are those of Redis 7.2. */
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             inf, inf
             +inf, inf
             -INF, -inf
@@ -138,9 +136,7 @@ class ScoreTextTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             '', 0
             ' 1', 1
             '\t-2.5', -2.5

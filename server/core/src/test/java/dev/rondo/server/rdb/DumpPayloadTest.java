@@ -33,9 +33,7 @@ class DumpPayloadTest {
 
     /** Recorded from DUMP of redis-server 7.0.15. */
     @ParameterizedTest
-    @CsvSource(
-            textBlock =
-                    """
+    @CsvSource(textBlock = """
             5,      00c0050a00632f5f66832fb351
             -200,   00c138ff0a00223b8fbbe8f461f3
             70000,  00c2701101000a0001a408fe953095a5

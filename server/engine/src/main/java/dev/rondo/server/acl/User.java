@@ -199,7 +199,11 @@ public final class User {
     // ---- description ----
 
     /** One set of permissions as text, in the format of ACL GETUSER. {@code databases} is null for all. */
-    public record Permissions(String commands, String keys, String channels, @Nullable String databases) {}
+    public record Permissions(
+            String commands,
+            String keys,
+            String channels,
+            @Nullable String databases) {}
 
     /** The user's own permissions, followed by those of each further selector. */
     public List<Permissions> permissions() {

@@ -99,7 +99,8 @@ public final class Users {
     }
 
     /** Work for the caller of {@link #replaceAll}: disconnect clients of removed accounts, and apply the revocation. */
-    public record Replacement(Collection<Account> removed, @Nullable Revocation ofDefault) {}
+    public record Replacement(
+            Collection<Account> removed, @Nullable Revocation ofDefault) {}
 
     /**
      * Replaces all users. Only "default" keeps its account, and returns to its initial state if it is not a new user.

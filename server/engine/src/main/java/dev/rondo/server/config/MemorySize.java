@@ -20,17 +20,16 @@ final class MemorySize {
             digits++;
         }
         long number = digits == 0 ? 0 : Long.parseLong(lower.substring(0, digits));
-        long unit =
-                switch (lower.substring(digits)) {
-                    case "", "b" -> 1L;
-                    case "k" -> 1_000L;
-                    case "kb" -> 1L << 10;
-                    case "m" -> 1_000_000L;
-                    case "mb" -> 1L << 20;
-                    case "g" -> 1_000_000_000L;
-                    case "gb" -> 1L << 30;
-                    default -> throw new NumberFormatException(text);
-                };
+        long unit = switch (lower.substring(digits)) {
+            case "", "b" -> 1L;
+            case "k" -> 1_000L;
+            case "kb" -> 1L << 10;
+            case "m" -> 1_000_000L;
+            case "mb" -> 1L << 20;
+            case "g" -> 1_000_000_000L;
+            case "gb" -> 1L << 30;
+            default -> throw new NumberFormatException(text);
+        };
         return Math.multiplyExact(number, unit);
     }
 

@@ -372,8 +372,9 @@ public final class Dispatcher implements ClientDispatcher, RequestHandler {
                 held.ledger().size() == firstCommit ? null : held.ledger().handOver(firstCommit);
         client.connection().suspend();
         client.connection().keepPushes();
-        client.request().takeConfirmation().thenAccept(error -> client.connection()
-                .resumeAnswered(late -> {
+        client.request()
+                .takeConfirmation()
+                .thenAccept(error -> client.connection().resumeAnswered(late -> {
                     answerLate(client, late, commits, error.isEmpty() ? to -> to.raw(answer) : to -> to.error(error));
                     Clients.closeIfDeleted(client);
                 }));

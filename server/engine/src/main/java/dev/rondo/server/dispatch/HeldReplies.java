@@ -37,7 +37,12 @@ final class HeldReplies {
     private static final int COMMIT_BYTES = 48;
 
     /** The place of a reply in the bytes of its batch, and the range of its commits. */
-    private record Reply(int from, int to, int firstCommit, int nextCommit, @Nullable Read read) {}
+    private record Reply(
+            int from,
+            int to,
+            int firstCommit,
+            int nextCommit,
+            @Nullable Read read) {}
 
     private final CommitLedger ledger;
     private final CommitRules rules;

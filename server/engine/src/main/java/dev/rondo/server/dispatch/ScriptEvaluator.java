@@ -82,9 +82,11 @@ public final class ScriptEvaluator {
         boolean mustNotWrite = onlyReads || function.flags().contains(ScriptFlag.NO_WRITES);
         boolean mayGrow = function.flags().contains(ScriptFlag.ALLOW_OOM);
         boolean mayCrossSlots = function.flags().contains(ScriptFlag.ALLOW_CROSS_SLOT_KEYS);
-        run(mustNotWrite, mayGrow, mayCrossSlots, (arguments, host, to) -> node.scripts()
-                .functions()
-                .call(function, arguments, keys, host, to));
+        run(
+                mustNotWrite,
+                mayGrow,
+                mayCrossSlots,
+                (arguments, host, to) -> node.scripts().functions().call(function, arguments, keys, host, to));
     }
 
     /**

@@ -232,7 +232,8 @@ class ClientMemoryTest {
 
     @Test
     void subscriptionsCount() {
-        assertFollows(() -> client.subscriptions().changed(1, 0, 0, BYTES), () -> client.subscriptions()
-                .changed(0, 0, 0, 0));
+        assertFollows(
+                () -> client.subscriptions().changed(1, 0, 0, BYTES),
+                () -> client.subscriptions().changed(0, 0, 0, 0));
     }
 }

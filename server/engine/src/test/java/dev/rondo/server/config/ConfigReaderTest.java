@@ -116,10 +116,12 @@ class ConfigReaderTest {
                 "socket-mark-id 1",
                 "rename-command x",
                 "maxmemory lots");
-        String message = assertThrows(ConfigException.class, () -> new ConfigReader(new Config())
-                        .file(file)
-                        .option("hz", "often")
-                        .finish())
+        String message = assertThrows(
+                        ConfigException.class,
+                        () -> new ConfigReader(new Config())
+                                .file(file)
+                                .option("hz", "often")
+                                .finish())
                 .getMessage();
         List<String> lines = message.lines().toList();
         assertEquals("6 directives can't be followed:", lines.get(0));

@@ -19,11 +19,7 @@ class InterpreterTest {
     private final Evaluation lua = new Evaluation();
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '!',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '!', quoteCharacter = '`', textBlock = """
             return 3.99                                       ! :3|
             return 1/0                                        ! :-9223372036854775808|
             return 'hello'                                    ! $5|hello|
@@ -98,11 +94,7 @@ class InterpreterTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '!',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '!', quoteCharacter = '`', textBlock = """
             return foo            ! user_script:1: Script attempted to access nonexistent global variable 'foo'
             foo = 1               ! user_script:1: Attempt to modify a readonly table
             KEYS = 1              ! user_script:1: Attempt to modify a readonly table

@@ -26,10 +26,7 @@ class KilledScriptsTest {
         String reply = lua.eval("local function f() return coroutine.wrap(f)() end return f()");
         assertTrue(reply.contains("user_script:1: C stack overflow"), reply);
 
-        assertEquals(
-                "$23|C stack overflow200dead|",
-                lua.eval(
-                        """
+        assertEquals("$23|C stack overflow200dead|", lua.eval("""
                 local n = 0
                 local function f()
                   n = n + 1
@@ -74,9 +71,9 @@ class KilledScriptsTest {
     void aLibraryWithSlowStepsIsStoppedWhileItLoads() {
         byte[] code = Ascii.bytes("local s = ('x'):rep(5e7) while true do ('y'):match(s) end");
 
-        ScriptException refusal =
-                assertThrows(ScriptException.class, () -> Interpreter.forFunctions(NodeRuntime.system())
-                        .loadLibrary(code, 0, Interpreter.MAX_LOADING_MS));
+        ScriptException refusal = assertThrows(
+                ScriptException.class,
+                () -> Interpreter.forFunctions(NodeRuntime.system()).loadLibrary(code, 0, Interpreter.MAX_LOADING_MS));
         assertTrue(refusal.getMessage().contains("FUNCTION LOAD timeout"), refusal.getMessage());
     }
 

@@ -18,11 +18,7 @@ class ScriptLibrariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '~',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
             cjson.encode({1, 2, 'x', true, cjson.null})   ~ [1,2,"x",true,null]
             cjson.encode({})                              ~ {}
             cjson.encode({a = {b = {1.5}}})               ~ {"a":{"b":[1.5]}}
@@ -59,11 +55,7 @@ class ScriptLibrariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '~',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
             cmsgpack.pack(1, 127, 128) == '\\1\\127\\204\\128'     ~ true
             cmsgpack.pack(-1, -33) == '\\255\\208\\223'            ~ true
             cmsgpack.pack(2^53) == '\\207\\0\\32\\0\\0\\0\\0\\0\\0'~ true
@@ -87,11 +79,7 @@ class ScriptLibrariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '~',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
             struct.pack('>I2<I2', 1, 2) == '\\0\\1\\2\\0'  ~ true
             struct.pack('i3', -1) == '\\255\\255\\255'     ~ true
             struct.pack('s', 'ab') == 'ab\\0'              ~ true
@@ -119,11 +107,7 @@ class ScriptLibrariesTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '~',
-            quoteCharacter = '`',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '~', quoteCharacter = '`', textBlock = """
             bit.tobit(2^31)              ~ -2147483648
             bit.bnot(0)                  ~ -1
             bit.band(0xff, 0x0f, 3)      ~ 3

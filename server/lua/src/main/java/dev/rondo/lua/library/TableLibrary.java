@@ -172,7 +172,10 @@ public final class TableLibrary {
      * Quicksort with the median of three as the pivot. It compares and exchanges the same elements as Lua 5.1, so that
      * equal elements end in the same order.
      */
-    private record Sorter(VirtualMachine machine, LuaTable table, @Nullable Object order) {
+    private record Sorter(
+            VirtualMachine machine,
+            LuaTable table,
+            @Nullable Object order) {
         private boolean isLess(@Nullable Object left, @Nullable Object right) {
             machine.spend(1);
             if (order == null) {

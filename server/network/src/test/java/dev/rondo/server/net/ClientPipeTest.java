@@ -122,9 +122,12 @@ class ClientPipeTest {
         ServerBootstrap callee = sockets.newServer(listener.loops()).childHandler(new ChannelInitializer<>() {
             @Override
             protected void initChannel(Channel channel) {
-                Multiplexer.ofCallee(channel, stream -> stream.pipeline()
-                        .addLast(new Preamble(
-                                new BufferReservation(null), header -> streams.add(new OtherNode(stream, header)))));
+                Multiplexer.ofCallee(
+                        channel,
+                        stream -> stream.pipeline()
+                                .addLast(new Preamble(
+                                        new BufferReservation(null),
+                                        header -> streams.add(new OtherNode(stream, header)))));
             }
         });
         int port = ((InetSocketAddress) sockets.listen(callee, "127.0.0.1", 0).localAddress()).getPort();

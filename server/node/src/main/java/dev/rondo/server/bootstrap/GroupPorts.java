@@ -80,8 +80,10 @@ final class GroupPorts implements ClientPorts {
     @Override
     public void open(Listener listener) {
         Info info = parts.info();
-        info.add(InfoSection.of("Cluster", text -> text.field("cluster_enabled", false)
-                .field("cluster_version", node.cluster.version().number())));
+        info.add(InfoSection.of(
+                "Cluster",
+                text -> text.field("cluster_enabled", false)
+                        .field("cluster_version", node.cluster.version().number())));
         raft.status().addTo(info);
         node.acceptLinks(listener);
         relay.start(listener, form.writes(), messages);

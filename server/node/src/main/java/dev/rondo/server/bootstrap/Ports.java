@@ -11,4 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param console null without a port for it
  * @param monitoring null without a port for it
  */
-record Ports(Listener listener, @Nullable Console console, @Nullable Monitoring monitoring) {}
+record Ports(
+        Listener listener,
+        @Nullable Console console,
+        @Nullable Monitoring monitoring) {}

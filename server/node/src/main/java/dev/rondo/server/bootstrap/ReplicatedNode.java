@@ -93,8 +93,11 @@ final class ReplicatedNode extends ClusterNode {
     @Override
     public void startTasks() {
         NodeMemory memory = core.databases.memory();
-        core.housekeeping.every(PeriodicTasks.TICK_MS, () -> memory.limits()
-                .keptForWritesBytes(group().isPrimary() ? 0 : memory.policy().roomForCommitsBytes()));
+        core.housekeeping.every(
+                PeriodicTasks.TICK_MS,
+                () -> memory.limits()
+                        .keptForWritesBytes(
+                                group().isPrimary() ? 0 : memory.policy().roomForCommitsBytes()));
     }
 
     @Override

@@ -19,8 +19,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commonCut null if no transaction spans several nodes
  */
-record ShardBackups(ClusterService cluster, LongSupplier clusterId, @Nullable CommonCut commonCut)
-        implements BackupCluster {
+record ShardBackups(
+        ClusterService cluster,
+        LongSupplier clusterId,
+        @Nullable CommonCut commonCut) implements BackupCluster {
 
     @Override
     public String id() {

@@ -63,9 +63,12 @@ final class StreamShardedNode extends ShardedNode {
     @Override
     public void startTasks() {
         super.startTasks();
-        core.housekeeping.every(PeriodicTasks.TICK_MS, () -> streams.diskWatch()
-                .tick(core.storage.aof().failure(), core.runtime.nanoTime()));
-        core.housekeeping.every(DISK_CHECK_MS, () -> streams.diskCapacity()
-                .measure(config.get(Config.APPEND_ONLY) ? config.dir() : null, core.databases.memory()));
+        core.housekeeping.every(
+                PeriodicTasks.TICK_MS,
+                () -> streams.diskWatch().tick(core.storage.aof().failure(), core.runtime.nanoTime()));
+        core.housekeeping.every(
+                DISK_CHECK_MS,
+                () -> streams.diskCapacity()
+                        .measure(config.get(Config.APPEND_ONLY) ? config.dir() : null, core.databases.memory()));
     }
 }

@@ -217,13 +217,15 @@ class BackupTest {
             assertFails(
                     "without 16384 slots: the node is gone",
                     () -> new Backup(NodeRuntime.system(), broken, store(), "lost", Progress.NONE).take(Duration.ZERO));
-            assertFails("No space left", () -> new Backup(
-                            NodeRuntime.system(),
-                            links(node.port(), (port, step) -> {}),
-                            new FullDisk(store()),
-                            "full",
-                            Progress.NONE)
-                    .take(Backup.TIMEOUT));
+            assertFails(
+                    "No space left",
+                    () -> new Backup(
+                                    NodeRuntime.system(),
+                                    links(node.port(), (port, step) -> {}),
+                                    new FullDisk(store()),
+                                    "full",
+                                    Progress.NONE)
+                            .take(Backup.TIMEOUT));
 
             assertEquals(List.of("older/"), store().list(""));
             assertEquals(Set.of(), keysOf(older));
@@ -404,8 +406,10 @@ class BackupTest {
             cluster.add();
             List<Jedis> readers = takeAllSessions(cluster.nodes().get(1).port());
             Instant crowded = Instant.now();
-            await().atMost(Backup.TIMEOUT).until(() -> withKeys().stream()
-                    .anyMatch(each -> each.parts().size() == 2 && each.time().isAfter(crowded)));
+            await().atMost(Backup.TIMEOUT)
+                    .until(() -> withKeys().stream()
+                            .anyMatch(each ->
+                                    each.parts().size() == 2 && each.time().isAfter(crowded)));
             readers.forEach(Jedis::close);
             cluster.kill(coordinator);
             Instant killed = Instant.now();

@@ -46,10 +46,7 @@ class EffectsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             SET {t}a 1                          | SET {t}a 1
             SET {t}a 1 EX 10                    | SET {t}a 1 PXAT 1700000010000
             SET {t}a 1 NX GET PX 5              | SET {t}a 1 PXAT 1700000000005

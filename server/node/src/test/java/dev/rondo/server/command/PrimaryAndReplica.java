@@ -204,10 +204,11 @@ public final class PrimaryAndReplica {
             return members.toString();
         }
         if (value instanceof StreamValue stream) { // replicas need not know these times and counters
-            stream.groups().forEach(group -> group.consumers().forEach(consumer -> {
-                consumer.seen(0);
-                consumer.active(0);
-            }));
+            stream.groups()
+                    .forEach(group -> group.consumers().forEach(consumer -> {
+                        consumer.seen(0);
+                        consumer.active(0);
+                    }));
             StreamValue copy = stream.copy();
             copy.editProducers().duplicates(0);
             return HexFormat.of().formatHex(DumpPayload.of(copy));

@@ -25,10 +25,7 @@ class Redis8AndValkeyCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             HSETEX @h FIELDS 1 a 1 EX 9; HSETEX @h KEEPTTL FIELDS 2 a 2 b 2; HTTL @h FIELDS 2 a b | 9 -1
             HSET @h a 1; HSETEX @h FNX FIELDS 2 b 2 a 2; HSETEX @h FXX FIELDS 2 a 3 b 3; HVALS @h | 1
             HSETEX @h XX FIELDS 1 a 1; HSETEX @h NX FIELDS 1 b 1; HSETEX @h NX FIELDS 1 c 1; HKEYS @h | b

@@ -85,10 +85,7 @@ public class BlockingCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             BLPOP other list 0              | list a
             BRPOP list list 0               | list c
             BLMPOP 0 2 other list LEFT COUNT 2 | list a,b
@@ -227,10 +224,7 @@ public class BlockingCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             BLPOP list abc          | ERR timeout is not a float or out of range
             BLPOP list -0.5         | ERR timeout is negative
             BLPOP list -inf         | ERR timeout is negative

@@ -68,8 +68,9 @@ class ClientEvictorTest {
         reader.call("CLIENT", "SETNAME", "reader");
         reader.send(request.split(" "));
         Pattern waiting = Pattern.compile("name=reader .* omem=\\d{7}");
-        await().pollInterval(Duration.ofMillis(1)).until(() -> waiting.matcher((String) admin.call("CLIENT", "LIST"))
-                .find());
+        await().pollInterval(Duration.ofMillis(1))
+                .until(() ->
+                        waiting.matcher((String) admin.call("CLIENT", "LIST")).find());
         admin.call("CONFIG", "SET", "maxmemory-clients", "1mb");
         evictSmallerClient(node);
         return reader;

@@ -11,8 +11,7 @@ import java.util.TreeSet;
 
 /** Writes the reference of commands from the reply to COMMAND DOCS. */
 final class CommandsPage {
-    private static final String INTRODUCTION =
-            """
+    private static final String INTRODUCTION = """
             # Commands
 
             These are the commands and options that a node knows. They work [as in Redis](https://redis.io/commands/),
@@ -66,13 +65,12 @@ final class CommandsPage {
         List<?> flags = list(argument, "flags");
         String token = argument.get("token") instanceof String word ? (word.isEmpty() ? "\"\"" : word) + " " : "";
         boolean fillsBrackets = token.isEmpty() && flags.equals(List.of("optional"));
-        String value =
-                switch ((String) argument.get("type")) {
-                    case "pure-token" -> "";
-                    case "oneof" -> fillsBrackets ? arguments(argument, "|") : "<" + arguments(argument, "|") + ">";
-                    case "block" -> arguments(argument, " ");
-                    default -> (String) argument.get("display_text");
-                };
+        String value = switch ((String) argument.get("type")) {
+            case "pure-token" -> "";
+            case "oneof" -> fillsBrackets ? arguments(argument, "|") : "<" + arguments(argument, "|") + ">";
+            case "block" -> arguments(argument, " ");
+            default -> (String) argument.get("display_text");
+        };
         String text = flags.contains("multiple_token")
                 ? repeated(token + value)
                 : (token + (flags.contains("multiple") ? repeated(value) : value)).strip();

@@ -15,8 +15,7 @@ import java.util.regex.Pattern;
 
 /** Writes the reference of directives from their declarations. The Javadoc of a constant is its description. */
 final class DirectivesPage {
-    private static final String INTRODUCTION =
-            """
+    private static final String INTRODUCTION = """
             # Directives
 
             Each directive has its default in parentheses, unless that is empty. `CONFIG SET` changes a *cluster*

@@ -61,9 +61,7 @@ class DocumentationLinksTest {
 
     @Test
     void aMissingFileOrHeadingIsNoticed(@TempDir Path folder) throws IOException {
-        Path page = Files.writeString(
-                folder.resolve("a.md"),
-                """
+        Path page = Files.writeString(folder.resolve("a.md"), """
                 # A node's `dir`
                 [good](#a-nodes-dir) [good](a.md) [bad](b.md) [bad](a.md#comment)
                 ```

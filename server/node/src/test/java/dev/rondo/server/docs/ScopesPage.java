@@ -10,8 +10,7 @@ import java.util.stream.Collectors;
 
 /** Writes the scope of every command from its declaration. */
 final class ScopesPage {
-    private static final String INTRODUCTION =
-            """
+    private static final String INTRODUCTION = """
             # Commands at the gateway
 
             The [gateway](../operating/gateway.md) of a sharded cluster answers a command for the whole cluster, or

@@ -128,8 +128,10 @@ class TransportHandshakeTest {
     @Test
     void aChannelIsHandedOverOnTheWantedLoopUnlessTheLinkIsBroken() throws Exception {
         CompletableFuture<List<Object>> heard = new CompletableFuture<>();
-        called.transport.accept(GATEWAY, loops, (from, channel) -> channel.pipeline()
-                .addLast(new SimpleChannelInboundHandler<ByteBuf>() {
+        called.transport.accept(
+                GATEWAY,
+                loops,
+                (from, channel) -> channel.pipeline().addLast(new SimpleChannelInboundHandler<ByteBuf>() {
                     @Override
                     protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
                         heard.complete(

@@ -289,14 +289,12 @@ final class GatewayHandler implements RequestHandler {
             return true;
         }
         Client client = session.client();
-        CompletableFuture<?> preparation =
-                switch (route) {
-                    case PUBSUB -> subscribers.whenKnown();
-                    case EXCLUSIVE -> scripts.fetchUnknown(session, List.of(new Transaction.Queued(spec, arguments)));
-                    case EXEC ->
-                        scripts.fetchUnknown(session, client.transaction().queue());
-                    default -> null;
-                };
+        CompletableFuture<?> preparation = switch (route) {
+            case PUBSUB -> subscribers.whenKnown();
+            case EXCLUSIVE -> scripts.fetchUnknown(session, List.of(new Transaction.Queued(spec, arguments)));
+            case EXEC -> scripts.fetchUnknown(session, client.transaction().queue());
+            default -> null;
+        };
         if (preparation == null || preparation.isDone()) {
             return true;
         }

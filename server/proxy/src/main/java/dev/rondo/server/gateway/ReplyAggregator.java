@@ -29,8 +29,10 @@ record ReplyAggregator(ResponsePolicy policy, boolean isWrite, RandomGenerator r
     private static final byte[] NO_SUCH_CLIENT = ForwardedRequest.error(Errors.NO_SUCH_CLIENT);
 
     static ReplyAggregator of(CommandSpec spec, NodeRuntime runtime) {
-        return new ReplyAggregator(spec.routing().response(), spec.is(Flag.WRITE), () -> runtime.random()
-                .nextLong());
+        return new ReplyAggregator(
+                spec.routing().response(),
+                spec.is(Flag.WRITE),
+                () -> runtime.random().nextLong());
     }
 
     /** Whether the parts change keys or the state of nodes. */

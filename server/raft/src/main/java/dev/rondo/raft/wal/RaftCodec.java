@@ -65,13 +65,12 @@ public final class RaftCodec {
         long index = in.readVarint();
         long term = in.readVarint();
         int kind = in.readByte();
-        Entry.Content content =
-                switch (kind) {
-                    case COMMAND -> new Entry.Command(in.readBytes(in.readCount(1)));
-                    case TERM_START -> new Entry.TermStart();
-                    case MEMBERS -> readMembers(in);
-                    default -> throw new IOException("an entry has the unknown kind " + kind);
-                };
+        Entry.Content content = switch (kind) {
+            case COMMAND -> new Entry.Command(in.readBytes(in.readCount(1)));
+            case TERM_START -> new Entry.TermStart();
+            case MEMBERS -> readMembers(in);
+            default -> throw new IOException("an entry has the unknown kind " + kind);
+        };
         return new Entry(index, term, content);
     }
 

@@ -15,7 +15,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param damage the place after which nothing was read, and the reason; null if the WAL is whole
  */
-public record WalContents(String cluster, MemberId member, Map<Integer, StoredState> groups, @Nullable String damage) {
+public record WalContents(
+        String cluster,
+        MemberId member,
+        Map<Integer, StoredState> groups,
+        @Nullable String damage) {
     /** Reads a WAL as a starting node does, but changes nothing. The folder may be read-only. */
     public static WalContents read(Path folder) throws IOException {
         try {

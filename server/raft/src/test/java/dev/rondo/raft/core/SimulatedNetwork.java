@@ -64,14 +64,13 @@ public final class SimulatedNetwork {
         long side = random.nextLong(); // one bit for each node
         for (long from : nodes) {
             for (long to : nodes) {
-                boolean isCut =
-                        switch (kind) {
-                            case 0 -> from == victim || to == victim;
-                            case 1 -> from == victim; // it hears everything and is not heard
-                            case 2 -> from != victim && to != victim; // all others reach only this one
-                            case 3 -> (side >> from & 1) != (side >> to & 1);
-                            default -> random.nextInt(3) == 0;
-                        };
+                boolean isCut = switch (kind) {
+                    case 0 -> from == victim || to == victim;
+                    case 1 -> from == victim; // it hears everything and is not heard
+                    case 2 -> from != victim && to != victim; // all others reach only this one
+                    case 3 -> (side >> from & 1) != (side >> to & 1);
+                    default -> random.nextInt(3) == 0;
+                };
                 if (isCut) {
                     cuts.add(new Link(from, to));
                 }

@@ -133,10 +133,12 @@ final class ListMachine implements StateMachine {
         int mustSee = cluster.history.known(group, slot).size() + 1;
         long value = cluster.history.nextValue();
         list.add(value);
-        long number = term.propose(RECORD_BYTES, (array, at) -> ByteBuffer.wrap(array, at, RECORD_BYTES)
-                .putInt(slot)
-                .putInt(list.size())
-                .putLong(value));
+        long number = term.propose(
+                RECORD_BYTES,
+                (array, at) -> ByteBuffer.wrap(array, at, RECORD_BYTES)
+                        .putInt(slot)
+                        .putInt(list.size())
+                        .putLong(value));
         state.lastRecords[slot] = number;
         requests.add(new Request(term, number, 0, group, slot, List.copyOf(list), mustSee));
         return true;

@@ -316,8 +316,9 @@ class RaftNodeTest {
         behind.crash();
         write(old, 10);
         cluster.runFor(200); // the other follower applies them
-        cluster.nodes().stream().filter(SimulatedNode::isUp).forEach(node -> node.machine()
-                .checkpoint(0));
+        cluster.nodes().stream()
+                .filter(SimulatedNode::isUp)
+                .forEach(node -> node.machine().checkpoint(0));
         cluster.runUntil("two checkpoints", () -> cluster.checkpoints == 2);
         behind.start();
         cluster.runUntil("a copy begins", () -> cluster.begunFetches == 1);

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param parent the version that this entry has replaced where it was made; 0 if there was none, or it is not tracked
  * @param value null in a deletion
  */
-public record StateEntry(List<Long> stamps, long parent, @Nullable ByteString value) implements Comparable<StateEntry> {
+public record StateEntry(
+        List<Long> stamps, long parent, @Nullable ByteString value) implements Comparable<StateEntry> {
     /** What an entry counts besides its value. This limits the number of entries. */
     public static final int OVERHEAD_BYTES = 256;
 

@@ -46,15 +46,14 @@ class PiecesTest {
     private final Random random = new Random(1);
 
     private Object valueOf(String type, int elements) {
-        Object value =
-                switch (type) {
-                    case "string" -> new ChunkedString();
-                    case "list" -> new ListValue();
-                    case "set" -> new SetValue();
-                    case "hash" -> new HashValue();
-                    case "zset" -> new SortedSetValue();
-                    default -> new StreamValue();
-                };
+        Object value = switch (type) {
+            case "string" -> new ChunkedString();
+            case "list" -> new ListValue();
+            case "set" -> new SetValue();
+            case "hash" -> new HashValue();
+            case "zset" -> new SortedSetValue();
+            default -> new StreamValue();
+        };
         for (int i = 0; i < elements; i++) {
             add(value);
         }

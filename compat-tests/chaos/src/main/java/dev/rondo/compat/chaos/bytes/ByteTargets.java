@@ -45,8 +45,7 @@ public final class ByteTargets {
     private static final int LOADING_MB = 4096; // a script may create garbage as long as it runs
 
     /** Commands that clients may run on a restored key, by the reply of TYPE. */
-    private static final Map<String, List<byte[][]>> USES = uses(
-            """
+    private static final Map<String, List<byte[][]>> USES = uses("""
             string: STRLEN k|GETRANGE k 1 -2|BITCOUNT k|PFCOUNT k|PFADD k a
             string: APPEND k x|SETRANGE k 3 y|SETBIT k 9 1|INCR k
             ReJSON-RL: JSON.GET k|JSON.RESP k|JSON.NUMINCRBY k $..* 1|JSON.ARRPOP k $..*|JSON.SET k a 1|JSON.DEL k ..a

@@ -20,8 +20,7 @@ final class HostileScript {
             "local a, b, c, t, p = 1, 'x', {}, {}, pcall local f = function(...) return ... end"
                     + " local function q(f, ...) local r = {pcall(f, ...)} return unpack(r, 2) end ";
 
-    private static final List<String> VALUES = words(
-            """
+    private static final List<String> VALUES = words("""
             0 1 -1 2 3 0.5 7999 8000 65536 1e6 2^31 2^31-1 -2^31 2^32 2^53 -2^53 2^63 1e308 1/0 -1/0 0/0 nil true
             false '' 'x' '0' '-1' 'nan' '0x10' '%' '%%' '%b()' '%f[a]' '[' '[^]' '.-.-.-b' '(a*(.a*))b' '(()' '%1'
             '^(.*)$' 'a?a?a?' 'b' 'i8' '!9999i' 'c0' '>I16' 'c2147483647' '{"a":[1,2]}' '[[[[' '\\0\\255'
@@ -30,8 +29,7 @@ final class HostileScript {
             {t} {unpack(ARGV)} print f f f string.rep pcall error coroutine.wrap(f) coroutine.create(f) redis.call
             cjson.null cjson.encode
             """);
-    private static final List<String> FUNCTIONS = words(
-            """
+    private static final List<String> FUNCTIONS = words("""
             assert error select type tostring tonumber unpack next rawequal rawget rawset getmetatable setmetatable
             pcall xpcall loadstring load collectgarbage ipairs pairs string.byte string.char string.find
             string.format string.gmatch string.gsub string.len string.lower string.match string.rep string.reverse
@@ -45,8 +43,7 @@ final class HostileScript {
             redis.error_reply redis.status_reply redis.setresp redis.acl_check_cmd redis.call redis.pcall setfenv
             getfenv
             """);
-    private static final List<String> COMMANDS = words(
-            """
+    private static final List<String> COMMANDS = words("""
             SET GET APPEND SETRANGE GETRANGE INCRBY INCRBYFLOAT SETBIT BITFIELD BITOP LPUSH LRANGE LINSERT LSET LREM
             LPOS HSET HGETALL HINCRBYFLOAT HRANDFIELD SADD SRANDMEMBER SPOP SINTER ZADD ZRANGE ZRANGEBYLEX ZINCRBY
             ZRANDMEMBER XADD XRANGE XGROUP XREADGROUP XAUTOCLAIM GEOADD GEOSEARCH PFADD PFCOUNT SORT DUMP RESTORE
@@ -143,15 +140,13 @@ final class HostileScript {
             return any(VALUES);
         }
         depth++;
-        String made =
-                switch (choose(8)) {
-                    case 0, 1, 2 -> any(VALUES);
-                    case 3, 4 -> "q(" + any(FUNCTIONS) + ", " + arguments(1 + choose(4)) + ")";
-                    case 5 -> "(" + expression() + " " + any(OPERATORS) + " " + expression() + ")";
-                    case 6 ->
-                        "redis.pcall('" + any(COMMANDS) + "', 'k" + choose(3) + "', " + arguments(1 + choose(5)) + ")";
-                    default -> any(List.of("#", "-", "not ")) + "(" + expression() + ")";
-                };
+        String made = switch (choose(8)) {
+            case 0, 1, 2 -> any(VALUES);
+            case 3, 4 -> "q(" + any(FUNCTIONS) + ", " + arguments(1 + choose(4)) + ")";
+            case 5 -> "(" + expression() + " " + any(OPERATORS) + " " + expression() + ")";
+            case 6 -> "redis.pcall('" + any(COMMANDS) + "', 'k" + choose(3) + "', " + arguments(1 + choose(5)) + ")";
+            default -> any(List.of("#", "-", "not ")) + "(" + expression() + ")";
+        };
         depth--;
         return made;
     }

@@ -21,8 +21,7 @@ final class ScriptTargets {
 
     private static final int SCRIPTS_PER_LONG_ONE = 100;
     /** Calls a module of Redis's scripts. If the called function has an inverse, the result is passed to it. */
-    private static final String CALLS =
-            """
+    private static final String CALLS = """
             local kind, rest = string.byte(ARGV[1]), string.sub(ARGV[1], 2)
             local line = string.find(rest, '\\n', 1, true) or #rest + 1
             local first, second = string.sub(rest, 1, line - 1), string.sub(rest, line + 1)

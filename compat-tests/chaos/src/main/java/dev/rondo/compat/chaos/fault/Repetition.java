@@ -105,8 +105,10 @@ public final class Repetition implements Agenda {
 
     private void awaitAcceptedWrites(Fault fault) {
         try {
-            Awaitility.await().atMost(PATIENCE).pollInterval(POLL).until(() -> checks.probes()
-                    .areServedSince(fault.struckNs()));
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .pollInterval(POLL)
+                    .until(() -> checks.probes().areServedSince(fault.struckNs()));
         } catch (ConditionTimeoutException e) {
             throw new IllegalStateException("not every slot takes writes again within " + PATIENCE, e);
         }

@@ -329,22 +329,20 @@ public final class Scheduler implements Agenda {
         Set<Integer> one = new HashSet<>(members.subList(0, half));
         Set<Integer> other = new HashSet<>(members.subList(half, members.size()));
         long durationMs = 1000L + random.nextInt(10_000);
-        String words =
-                switch (kind) {
-                    case PARTITION -> one + " from " + other;
-                    case BRIDGE -> {
-                        other.remove(members.get(half));
-                        yield one + " from " + other + ", with node " + members.get(half) + " between";
-                    }
-                    case RING -> members.toString();
-                    default -> "node " + victim;
-                };
-        Collection<Integer> victims =
-                switch (kind) {
-                    case PARTITION -> one;
-                    case BRIDGE, RING -> members;
-                    default -> Set.of(victim);
-                };
+        String words = switch (kind) {
+            case PARTITION -> one + " from " + other;
+            case BRIDGE -> {
+                other.remove(members.get(half));
+                yield one + " from " + other + ", with node " + members.get(half) + " between";
+            }
+            case RING -> members.toString();
+            default -> "node " + victim;
+        };
+        Collection<Integer> victims = switch (kind) {
+            case PARTITION -> one;
+            case BRIDGE, RING -> members;
+            default -> Set.of(victim);
+        };
         Fault fault = faults.begin(kind, victims, 0, words + " for " + durationMs + " ms");
         switch (kind) {
             case ISOLATE -> cutOff(cluster, victim);

@@ -45,8 +45,9 @@ class HeapBudgetIT {
     void theHeapHasNotRunOutAndAllReservationsHaveEnded() {
         assertFalse(node.output().substring(earlierOutput).contains("OutOfMemoryError"), node::tail);
         client.command("FLUSHALL");
-        await().atMost(Duration.ofMinutes(1)).until(() -> !client.command("SETRANGE", "large", "50000000", "x")
-                .isError());
+        await().atMost(Duration.ofMinutes(1))
+                .until(() ->
+                        !client.command("SETRANGE", "large", "50000000", "x").isError());
     }
 
     @AfterAll

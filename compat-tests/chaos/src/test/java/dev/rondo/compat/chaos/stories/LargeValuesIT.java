@@ -22,8 +22,7 @@ class LargeValuesIT {
     private static final List<String> TYPES = List.of("string", "list", "set", "hash", "zset", "stream");
 
     /** Adds the elements from ARGV[1] to ARGV[2] to a value of each type. */
-    private static final String ADD =
-            """
+    private static final String ADD = """
             for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do
               local element = string.rep('x', 500) .. i
               redis.call('APPEND', KEYS[1], element)

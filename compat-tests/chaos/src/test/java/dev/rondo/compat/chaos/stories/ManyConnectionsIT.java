@@ -69,9 +69,10 @@ class ManyConnectionsIT {
                 RespConnection first = rondo.connect()) {
             assertEquals(Reply.status("PONG"), first.command("PING"));
             // The connection that waited for the start counts until the node has seen its end.
-            Awaitility.await().atMost(NOTICED).pollDelay(Duration.ZERO).until(() -> first.command("INFO", "clients")
-                    .asText()
-                    .contains("connected_clients:1\r\n"));
+            Awaitility.await()
+                    .atMost(NOTICED)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> first.command("INFO", "clients").asText().contains("connected_clients:1\r\n"));
             for (int i = 1; i < 54; i++) { // with the reserve for loopback
                 clients.add(connect(rondo));
             }

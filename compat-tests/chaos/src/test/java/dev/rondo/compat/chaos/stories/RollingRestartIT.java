@@ -113,8 +113,9 @@ class RollingRestartIT {
 
     /** Also waits until Raft leaders have stopped moving: each node leads at least 21 of the 64 groups. */
     private static void awaitWhole(ChaosCluster cluster) {
-        await().atMost(PATIENCE).until(() -> cluster.members().stream()
-                .allMatch(place -> sum(cluster, List.of(place), "cluster_slots_primary") >= 21 * 256));
+        await().atMost(PATIENCE)
+                .until(() -> cluster.members().stream()
+                        .allMatch(place -> sum(cluster, List.of(place), "cluster_slots_primary") >= 21 * 256));
         assertNull(cluster.awaitWhole(PATIENCE, Duration.ofMillis(500)));
     }
 

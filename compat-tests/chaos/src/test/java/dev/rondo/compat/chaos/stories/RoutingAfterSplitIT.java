@@ -66,8 +66,10 @@ class RoutingAfterSplitIT {
             oneNodeServesAndTheOthersSendThere(key);
         }
         // Lettuce of the lone node learns of the missing slots only with its next refresh. No MOVED can tell it.
-        Awaitility.await().atMost(STEERED).until(() -> clients.stream()
-                .allMatch(client -> numberedKeys().stream().allMatch(client::hasNodeFor)));
+        Awaitility.await()
+                .atMost(STEERED)
+                .until(() -> clients.stream()
+                        .allMatch(client -> numberedKeys().stream().allMatch(client::hasNodeFor)));
         for (KeyClient writer : clients) {
             everybodySeesWhatItWrites(writer);
         }
@@ -141,8 +143,11 @@ class RoutingAfterSplitIT {
     /** A node knows a table a moment before it serves by it. */
     private static void awaitServed(List<String> keys, List<ServerProcess> side) {
         for (String key : keys) {
-            Awaitility.await().atMost(NOTICED).pollDelay(Duration.ZERO).until(() -> side.stream()
-                    .anyMatch(node -> !node.ask("GET", key).isError()));
+            Awaitility.await()
+                    .atMost(NOTICED)
+                    .pollDelay(Duration.ZERO)
+                    .until(() ->
+                            side.stream().anyMatch(node -> !node.ask("GET", key).isError()));
         }
     }
 

@@ -11,7 +11,11 @@ interface Round {
      * @param errorMs how far a key has missed its deadline, beyond the tolerance
      * @param witness the reply that shows the flaw, if it is a single one
      */
-    record Flaw(Guarantee broken, String words, long errorMs, @Nullable Exchange witness) {
+    record Flaw(
+            Guarantee broken,
+            String words,
+            long errorMs,
+            @Nullable Exchange witness) {
         Flaw(Guarantee broken, String words) {
             this(broken, words, 0, null);
         }

@@ -60,13 +60,11 @@ class LinearizabilityTest {
         at(1001, 1002, new Action.Read(98));
         at(1003, 1004, new Action.Write(100));
 
-        assertEquals(
-                """
+        assertEquals("""
                 NOT LINEARIZABLE: x has no order that explains these replies:
                     process 196, 980.000 ms to 985.000 ms: write 98
                     process 198, 990.000 ms to 995.000 ms: write 99
-                    process 200, 1001.000 ms to 1002.000 ms: read 98""",
-                violation());
+                    process 200, 1001.000 ms to 1002.000 ms: read 98""", violation());
     }
 
     @Test
@@ -82,14 +80,12 @@ class LinearizabilityTest {
         at(0, 1, new Action.Write(1));
         at(2, 4, new Action.CompareAndSet(1, 2, true));
         at(3, 4, new Action.CompareAndSet(1, 3, true));
-        assertEquals(
-                """
+        assertEquals("""
                 NOT LINEARIZABLE: x has no order that explains these replies:
                     process 1, 2.000 ms to 4.000 ms: replace 1 by 2, succeeded
                     process 2, 3.000 ms to 4.000 ms: replace 1 by 3, succeeded
                   The same values also come from:
-                    process 0, 0.000 ms to 1.000 ms: write 1""",
-                violation());
+                    process 0, 0.000 ms to 1.000 ms: write 1""", violation());
     }
 
     @Test
@@ -199,14 +195,12 @@ class LinearizabilityTest {
         at(0, 1, new Action.Append(1, 1));
         at(2, 3, new Action.Append(2, 2));
         at(4, 5, new Action.ReadList(1));
-        assertEquals(
-                """
+        assertEquals("""
                 NOT LINEARIZABLE: x has no order that explains these replies:
                     process 1, 2.000 ms to 3.000 ms: append 2, length 2
                     process 2, 4.000 ms to 5.000 ms: read [1]
                   The same values also come from:
-                    process 0, 0.000 ms to 1.000 ms: append 1, length 1""",
-                violation());
+                    process 0, 0.000 ms to 1.000 ms: append 1, length 1""", violation());
     }
 
     @Test

@@ -48,13 +48,12 @@ class SmallHistoriesTest {
         int operations = 2 + random.nextInt(MAX_OPERATIONS - 1);
         List<Operation> history = new ArrayList<>();
         for (int i = 0; i < operations; i++) {
-            Action action =
-                    switch (random.nextInt(7)) {
-                        case 0, 1 -> new Action.Write(1 + random.nextInt(VALUES));
-                        case 2, 3 -> new Action.Read(value(random));
-                        case 4 -> new Action.Delete(random.nextBoolean());
-                        default -> new Action.CompareAndSet(value(random), value(random), random.nextBoolean());
-                    };
+            Action action = switch (random.nextInt(7)) {
+                case 0, 1 -> new Action.Write(1 + random.nextInt(VALUES));
+                case 2, 3 -> new Action.Read(value(random));
+                case 4 -> new Action.Delete(random.nextBoolean());
+                default -> new Action.CompareAndSet(value(random), value(random), random.nextBoolean());
+            };
             history.add(operation(i, action, random));
         }
         return history;

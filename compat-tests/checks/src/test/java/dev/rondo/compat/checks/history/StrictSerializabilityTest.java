@@ -90,15 +90,12 @@ class StrictSerializabilityTest {
     void aTornTransactionIsGSingle() {
         at(0, 9, append("x", 1), append("y", 1));
         at(1, 8, read("x", 1), read("y"));
-        assertEquals(
-                List.of(
-                        """
+        assertEquals(List.of("""
                         SNAPSHOT ISOLATION IS BROKEN (G-single): these transactions come before each other:
                             T1 is process 0, 0.000 ms to 9.000 ms: append 1 to x, append 1 to y
                             T2 is process 1, 1.000 ms to 8.000 ms: read [1] in x, read [] in y
                           T1 comes before T2: T2 read 1 in x, which T1 appended
-                          T2 comes before T1: T2 did not read 1 in y, which T1 appended"""),
-                StrictSerializability.check(history).findings());
+                          T2 comes before T1: T2 did not read 1 in y, which T1 appended"""), StrictSerializability.check(history).findings());
     }
 
     @Test
@@ -132,15 +129,12 @@ class StrictSerializabilityTest {
         at(0, 1, append("x", 1));
         at(2, 3, read("x"));
         at(4, 5, read("x", 1));
-        assertEquals(
-                List.of(
-                        """
+        assertEquals(List.of("""
                         STRICT SERIALIZABILITY IS BROKEN (order in time): these transactions come before each other:
                             T1 is process 0, 0.000 ms to 1.000 ms: append 1 to x
                             T2 is process 1, 2.000 ms to 3.000 ms: read [] in x
                           T1 comes before T2: T1 ended at 1.000 ms, and T2 began at 2.000 ms
-                          T2 comes before T1: T2 did not read 1 in x, which T1 appended"""),
-                StrictSerializability.check(history).findings());
+                          T2 comes before T1: T2 did not read 1 in x, which T1 appended"""), StrictSerializability.check(history).findings());
     }
 
     @Test

@@ -76,8 +76,9 @@ final class ChangingValkey implements ChangingCluster {
                 "OK",
                 from.ask("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", "0", "4095", "NODE", id)
                         .asText());
-        Awaitility.await().atMost(MIGRATION_TIMEOUT).until(() -> from.ask("GET", MOVING_KEY)
-                .isError());
+        Awaitility.await()
+                .atMost(MIGRATION_TIMEOUT)
+                .until(() -> from.ask("GET", MOVING_KEY).isError());
     }
 
     @Override

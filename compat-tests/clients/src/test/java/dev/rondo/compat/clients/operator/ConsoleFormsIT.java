@@ -41,9 +41,7 @@ class ConsoleFormsIT {
 
     /** Waits until the first view has exactly these cards. */
     private static void awaitCards(String... titles) {
-        browser.awaitValue(
-                Stream.of(titles).collect(Collectors.joining("\",\"", "[\"", "\"]")),
-                """
+        browser.awaitValue(Stream.of(titles).collect(Collectors.joining("\",\"", "[\"", "\"]")), """
                 [...document.querySelectorAll('#view-cluster .card')].filter((card) => card.offsetParent)
                   .map((card) => card.querySelector('h3').innerText.match(/Hot \\w+|\\w+/)[0])""");
     }
@@ -100,8 +98,7 @@ class ConsoleFormsIT {
     }
 
     private static String rolesIfThePrimaryWereSilent() {
-        return browser.value(
-                """
+        return browser.value("""
                 Promise.all([import('/cluster.js'), import('/replication.js')]).then(([cluster, { render }]) => {
                   const source = cluster.nodes.get(cluster.primary.name);
                   source.isSilent = true;
@@ -183,15 +180,13 @@ class ConsoleFormsIT {
 
     /** The row of the disk and the level of the health, if the only node sent these figures. */
     private static String diskWith(int freeKb, boolean isFull) {
-        return browser.value(
-                """
+        return browser.value("""
                 Promise.all([import('/cluster.js'), import('/overview.js')]).then(([{ sorted }, { render }]) => {
                   Object.assign(sorted()[0].info, { raft_disk_log_bytes: '1024', raft_disk_checkpoint_bytes: '2048',
                     raft_disk_needed_bytes: '8192', raft_disk_free_bytes: '%d', raft_disk_full: '%d' });
                   render();
                   const cells = [...document.querySelectorAll('#disks td')].map((cell) => cell.innerText);
                   return [...cells, document.querySelector('#health').className];
-                })"""
-                        .formatted(freeKb * 1024, isFull ? 1 : 0));
+                })""".formatted(freeKb * 1024, isFull ? 1 : 0));
     }
 }

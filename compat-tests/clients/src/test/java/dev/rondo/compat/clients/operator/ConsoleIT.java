@@ -38,8 +38,7 @@ class ConsoleIT {
     private static final String BROKEN_LINES = "document.querySelectorAll('#ring line.broken').length";
 
     /** Whether a chart has a pixel in the colour of a node, which the page defines for light and for dark. */
-    private static final String HAS_LINE =
-            """
+    private static final String HAS_LINE = """
             ((chart, node) => {
               const canvas = document.querySelector(`#${chart} canvas`);
               const dot = document.querySelectorAll('#nodes .dot')[node];
@@ -173,8 +172,10 @@ class ConsoleIT {
     void theConsoleKeepsItsConnectionToAnotherNode() {
         RespConnection other = admins.get(cluster.nodes().indexOf(followers.get(1)));
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> other.command("CLIENT", "LIST").asText(), clients -> clients.lines()
-                        .anyMatch(line -> line.matches(".* age=([3-9]|\\d\\d+) .*cmd=cluster.slot-stats.*")));
+                .until(
+                        () -> other.command("CLIENT", "LIST").asText(),
+                        clients -> clients.lines()
+                                .anyMatch(line -> line.matches(".* age=([3-9]|\\d\\d+) .*cmd=cluster.slot-stats.*")));
     }
 
     @Test
@@ -249,10 +250,7 @@ class ConsoleIT {
         browser.awaitValue("true", "/^\\d\\d,\\d{3} /.test(document.querySelector('#comparison').textContent)");
         assertEquals("false", browser.value("document.querySelector('#comparison').classList.contains('bad')"));
         // Slots 0 and 1 are equal, 2 differs, and the copy of 3 lags behind.
-        assertEquals(
-                "[2,1,[2]]",
-                browser.value(
-                        """
+        assertEquals("[2,1,[2]]", browser.value("""
                 import('/replicas.js').then(({ compare }) => compare([
                   { id: 'a', digests: ['a', [0, 3, 5, 77]] },
                   { id: 'b', digests: ['a', [0, 1, 5, 77, 2, 2, 5, 78, 3, 3, 4, 79]] },
@@ -295,8 +293,7 @@ class ConsoleIT {
     @Test
     void eachOfTwoQuestionsInQuickSuccessionGetsItsOwnAnswer() {
         show("Cluster");
-        String answers = browser.value(
-                """
+        String answers = browser.value("""
                 import('/dom.js').then(async ({ confirmed }) => {
                   const dialog = document.getElementById('question');
                   const reported = new Promise((resolve) => dialog.addEventListener('close', resolve, { once: true }));

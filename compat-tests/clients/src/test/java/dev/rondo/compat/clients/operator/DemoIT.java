@@ -99,14 +99,16 @@ class DemoIT {
         });
 
         Path output = folder.resolve("demo.log");
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> Files.readString(output)
-                .contains(" is away"));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> Files.readString(output).contains(" is away"));
 
         new ChildProcessBuilder("sh", "-c", "kill -INT " + demo.pid()).start().waitFor();
 
         assertTrue(demo.waitFor(60, TimeUnit.SECONDS), "Ctrl-C ends the demo");
-        Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> ports.stream()
-                .noneMatch(DemoIT::answers));
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> ports.stream().noneMatch(DemoIT::answers));
         List<String> away = Files.readAllLines(output).stream()
                 .filter(line -> line.contains(" is away"))
                 .toList();

@@ -200,8 +200,7 @@ class HelmChartIT {
                         .replace(" 9121", " " + ports.get(2))
                         .replace("/data", folder + "/data")
                         .replaceAll("/run/secrets/\\w+", folder.toString()));
-        page.runCommand(
-                """
+        page.runCommand("""
                 openssl rand -hex 32 >password
                 openssl rand -hex 32 >cluster-secret
                 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=rondo -keyout tls.key -out tls.crt

@@ -120,9 +120,7 @@ class LauncherIT {
         Files.createFile(folder.resolve("jvm.options"));
         Files.createFile(folder.resolve("rondo-server.jar"));
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
-        Files.writeString(
-                java,
-                """
+        Files.writeString(java, """
                 #!/bin/sh
                 echo 'openjdk version "17.0.1"'
                 for flag; do case $flag in -XX:ArchiveClassesAtExit=*) : >"${flag#*=}"; exec sleep 100 ;; esac; done

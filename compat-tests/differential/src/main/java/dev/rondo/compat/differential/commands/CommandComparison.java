@@ -97,8 +97,9 @@ public final class CommandComparison {
         Map<String, List<String>> missing = new TreeMap<>();
         for (String name : model.keySet()) {
             if (!candidate.containsKey(name)) {
-                expected.reason(name).ifPresent(reason -> missing.computeIfAbsent(reason, r -> new ArrayList<>())
-                        .add(name));
+                expected.reason(name)
+                        .ifPresent(reason -> missing.computeIfAbsent(reason, r -> new ArrayList<>())
+                                .add(name));
             }
         }
         return missing;

@@ -276,9 +276,11 @@ final class SimulatedGroupChannel implements GroupChannel {
         Address leaving = address;
         View next = view.without(List.of(leaving));
         if (!next.members().isEmpty()) {
-            links.send(next.coordinator(), 0, () -> false, () -> next.coordinator()
-                    .channel()
-                    .failed(leaving));
+            links.send(
+                    next.coordinator(),
+                    0,
+                    () -> false,
+                    () -> next.coordinator().channel().failed(leaving));
         }
     }
 

@@ -97,12 +97,11 @@ public final class SimulatedCluster implements ClusterUnderTest {
 
     @Override
     public RespConnection connect(int place, Port port, int timeoutMs) {
-        int number =
-                switch (port) {
-                    case MAIN -> Machine.PORT;
-                    case GATEWAY -> GATEWAY_PORT;
-                    case REPLICA -> REPLICA_PORT;
-                };
+        int number = switch (port) {
+            case MAIN -> Machine.PORT;
+            case GATEWAY -> GATEWAY_PORT;
+            case REPLICA -> REPLICA_PORT;
+        };
         return simulation.connect(machines.get(place), number, timeoutMs);
     }
 

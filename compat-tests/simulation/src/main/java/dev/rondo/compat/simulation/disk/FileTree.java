@@ -25,7 +25,11 @@ final class FileTree {
      * @param entry null for the root, and for a path that ends in "." or ".."
      * @param inode null if the last name does not exist
      */
-    private record Place(SimulatedPath path, List<Directory> ancestors, @Nullable Entry entry, @Nullable Inode inode) {
+    private record Place(
+            SimulatedPath path,
+            List<Directory> ancestors,
+            @Nullable Entry entry,
+            @Nullable Inode inode) {
         Inode existing() throws NoSuchFileException {
             if (inode == null) {
                 throw new NoSuchFileException(path.toString());

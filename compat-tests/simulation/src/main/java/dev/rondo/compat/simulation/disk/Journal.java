@@ -24,7 +24,12 @@ final class Journal {
      *
      * @param removed the inode that loses its name
      */
-    record Change(long number, Inode inode, @Nullable Entry source, @Nullable Entry target, @Nullable Inode removed) {
+    record Change(
+            long number,
+            Inode inode,
+            @Nullable Entry source,
+            @Nullable Entry target,
+            @Nullable Inode removed) {
         private boolean isIn(List<Directory> directories) {
             return source != null && directories.contains(source.directory())
                     || target != null && directories.contains(target.directory());

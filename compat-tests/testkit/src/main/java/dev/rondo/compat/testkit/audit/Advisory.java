@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param withdrawn when it turned out to be wrong; otherwise null
  * @see <a href="https://ossf.github.io/osv-schema/#evaluation">OSV schema, "Evaluation"</a>
  */
-record Advisory(String id, @Nullable String withdrawn, @Nullable List<Affected> affected) {
+record Advisory(
+        String id, @Nullable String withdrawn, @Nullable List<Affected> affected) {
     private static final String MAVEN = "Maven";
 
     /** @param name GROUP:ARTIFACT for the ecosystem "Maven" */

@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param items the elements of an aggregate in wire order; of a map: key, value, key, value, ...
  */
-public record Reply(Type type, @Nullable String text, @Nullable List<Reply> items) {
+public record Reply(
+        Type type, @Nullable String text, @Nullable List<Reply> items) {
 
     /** The RESP types, each with the byte that introduces it. */
     public enum Type {

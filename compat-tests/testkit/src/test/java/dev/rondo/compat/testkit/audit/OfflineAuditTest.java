@@ -17,8 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class OfflineAuditTest {
-    private static final String ADVISORY =
-            """
+    private static final String ADVISORY = """
             {"id": "TEST-1", "summary": "made up", "affected": [{
               "package": {"ecosystem": "Maven", "name": "org.example:lib"},
               "versions": ["7.7"],

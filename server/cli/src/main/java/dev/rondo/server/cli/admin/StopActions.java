@@ -131,8 +131,10 @@ final class StopActions {
         CheckReply before = CheckReply.ask(session);
         if (!isForced && name.isEmpty() && !before.activity().isEmpty()) {
             session.out().println("Waiting: " + before.activity());
-            await(deadlineNs(waitS), "no node was restarted.", () -> CheckReply.ask(session)
-                    .activity());
+            await(
+                    deadlineNs(waitS),
+                    "no node was restarted.",
+                    () -> CheckReply.ask(session).activity());
             before = CheckReply.ask(session);
         }
         warn(session, before);

@@ -34,7 +34,11 @@ import redis.clients.jedis.UnifiedJedis;
  * @param password null for none
  * @param tls null without TLS
  */
-record Remote(HostAndPort address, @Nullable String user, @Nullable String password, @Nullable ClientTls tls) {
+record Remote(
+        HostAndPort address,
+        @Nullable String user,
+        @Nullable String password,
+        @Nullable ClientTls tls) {
     private static final String DEFAULT_ADDRESS = "127.0.0.1:6379";
     private static final int TIMEOUT_MS = 30_000;
 

@@ -126,8 +126,9 @@ class StreamImportTest {
             assertEquals(0, client.dbSize());
         });
         assertNull(DatabaseMap.parse("1").map(commands("FLUSHDB").get(0)));
-        assertThrows(UnfollowableException.class, () -> DatabaseMap.parse("1")
-                .map(commands("MOVE a 1").get(0)));
+        assertThrows(
+                UnfollowableException.class,
+                () -> DatabaseMap.parse("1").map(commands("MOVE a 1").get(0)));
         assertThrows(IOException.class, () -> DatabaseMap.parse("0", "1:0"));
         assertThrows(IOException.class, () -> DatabaseMap.parse("-1"));
     }

@@ -26,24 +26,31 @@ record RepairStats(List<GroupStateMachine> groups) {
                     true,
                     "Times that this node loaded all keys of a group",
                     GroupStateMachine::loads),
-            new Figure("raft_writes_not_replayed", true, "Writes of the log that failed here", group -> group.state()
-                    .suspects()
-                    .failedRecords()),
+            new Figure(
+                    "raft_writes_not_replayed",
+                    true,
+                    "Writes of the log that failed here",
+                    group -> group.state().suspects().failedRecords()),
             new Figure(
                     "raft_scrub_passes",
                     true,
                     "Comparisons of all keys of a group, as its primary",
                     group -> group.state().scrub().passes()),
-            new Figure("raft_scrub_differences", true, "Keys that differed from the primary's", group -> group.state()
-                    .suspects()
-                    .differences()),
-            new Figure("raft_keys_to_repair", false, "Keys that may differ from the primary's", group -> group.state()
-                    .suspects()
-                    .names()
-                    .size()),
-            new Figure("raft_keys_repaired", true, "Keys that a repair has replaced", group -> group.state()
-                    .suspects()
-                    .repairedKeys()));
+            new Figure(
+                    "raft_scrub_differences",
+                    true,
+                    "Keys that differed from the primary's",
+                    group -> group.state().suspects().differences()),
+            new Figure(
+                    "raft_keys_to_repair",
+                    false,
+                    "Keys that may differ from the primary's",
+                    group -> group.state().suspects().names().size()),
+            new Figure(
+                    "raft_keys_repaired",
+                    true,
+                    "Keys that a repair has replaced",
+                    group -> group.state().suspects().repairedKeys()));
 
     private long sum(Figure figure) {
         return groups.stream().mapToLong(figure.value).sum();

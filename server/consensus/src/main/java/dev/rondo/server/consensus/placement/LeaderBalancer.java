@@ -26,10 +26,11 @@ final class LeaderBalancer {
 
     /** Each group must have a voter. */
     static void balance(GroupLayout layout) {
-        IntStream.range(0, SlotGroups.GROUPS).forEach(group -> layout.voters(group).stream()
-                .filter(host -> host.node.takesPlaces())
-                .findFirst()
-                .ifPresent(host -> layout.lead(group, host)));
+        IntStream.range(0, SlotGroups.GROUPS)
+                .forEach(group -> layout.voters(group).stream()
+                        .filter(host -> host.node.takesPlaces())
+                        .findFirst()
+                        .ifPresent(host -> layout.lead(group, host)));
         LeaderBalancer balancer = new LeaderBalancer(layout);
         while (balancer.passesOneOn()) {
             // ends, because each round evens out the counts

@@ -208,12 +208,11 @@ final class TransactionCoordinator {
             step(attempt, () -> giveUp(attempt));
             begin(attempt.work, true, attempt.sinceNs);
         } else {
-            String error =
-                    switch (answer.reason()) {
-                        case LOG_FULL -> CommitMode.LOG_FULL;
-                        case DISK_FULL -> CommitMode.DISK_FULL;
-                        default -> TOO_LARGE;
-                    };
+            String error = switch (answer.reason()) {
+                case LOG_FULL -> CommitMode.LOG_FULL;
+                case DISK_FULL -> CommitMode.DISK_FULL;
+                default -> TOO_LARGE;
+            };
             step(attempt, () -> refuse(attempt, error));
         }
     }

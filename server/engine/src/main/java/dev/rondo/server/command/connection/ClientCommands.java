@@ -47,8 +47,9 @@ public final class ClientCommands {
                         own("capa", -3).flags(Flag.ALLOW_BUSY).runs(ClientCommands::capabilities),
                         own("getname", 2).runs(ClientCommands::getName),
                         help(),
-                        own("id", 2).runs(call -> call.reply()
-                                .integer(Client.of(call).id())),
+                        own("id", 2)
+                                .runs(call ->
+                                        call.reply().integer(Client.of(call).id())),
                         own("import-source", 3).runs(ClientCommands::importSource),
                         own("info", 2).tips("nondeterministic_output").runs(ClientCommands::info),
                         admin("kill", -3)

@@ -20,7 +20,12 @@ final class IdleTargets {
      * @param hasLogin whether the request logs in. One that does not must not get the rights of an earlier one
      * @param tls null without TLS
      */
-    record Route(String host, int port, int timeoutMs, boolean hasLogin, @Nullable ClientTls tls) {}
+    record Route(
+            String host,
+            int port,
+            int timeoutMs,
+            boolean hasLogin,
+            @Nullable ClientTls tls) {}
 
     private record Idle(Route route, RespClient connection, long endNs) {}
 

@@ -38,7 +38,13 @@ public final class HotKeys {
      * @param sample one command in so many is measured, chosen at random
      * @param slots the slots of the keys; null = all
      */
-    public record Options(boolean cpu, boolean net, int count, long durationMs, int sample, @Nullable BitSet slots) {}
+    public record Options(
+            boolean cpu,
+            boolean net,
+            int count,
+            long durationMs,
+            int sample,
+            @Nullable BitSet slots) {}
 
     /** Sums over commands with keys. */
     public static final class Total {

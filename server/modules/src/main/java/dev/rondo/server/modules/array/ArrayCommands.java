@@ -36,8 +36,9 @@ final class ArrayCommands {
                 reading("arlen", 2)
                         .flags(Flag.FAST)
                         .runs(call -> Indexes.reply(call.reply(), read(call).length())),
-                reading("arcount", 2).flags(Flag.FAST).runs(call -> call.reply()
-                        .integer(read(call).size())),
+                reading("arcount", 2)
+                        .flags(Flag.FAST)
+                        .runs(call -> call.reply().integer(read(call).size())),
                 reading("arinfo", -2).runs(ArrayCommands::info),
                 writing("arset", -4, "update").flags(Flag.DENYOOM, Flag.FAST).runs(ArrayCommands::set),
                 writing("armset", -4, "update").flags(Flag.DENYOOM, Flag.FAST).runs(ArrayCommands::setEach),

@@ -70,8 +70,9 @@ final class BloomCommands {
                 writing("bf.insert", -4, BLOOM)
                         .portability(Portability.VALKEY_9)
                         .runs(call -> addSeveral(call, BloomOptions.ofInsert(call))),
-                reading("bf.exists", 3, BLOOM).flags(FAST).runs(call -> lookUp(call)
-                        .accept(call.argument(2))),
+                reading("bf.exists", 3, BLOOM)
+                        .flags(FAST)
+                        .runs(call -> lookUp(call).accept(call.argument(2))),
                 reading("bf.mexists", -3, BLOOM).flags(FAST).runs(call -> replyForEachItem(call, lookUp(call))),
                 reading("bf.card", 2, BLOOM).flags(FAST).runs(BloomCommands::card),
                 reading("bf.info", -2, BLOOM).flags(FAST).runs(BloomCommands::info),

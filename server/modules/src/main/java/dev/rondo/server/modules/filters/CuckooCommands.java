@@ -58,8 +58,9 @@ final class CuckooCommands {
                 writing("cf.addnx", 3, CUCKOO).runs(call -> add(call, Mode.IF_ABSENT)),
                 writing("cf.insert", -4, CUCKOO).runs(call -> insert(call, Mode.ALWAYS)),
                 writing("cf.insertnx", -4, CUCKOO).runs(call -> insert(call, Mode.IF_ABSENT)),
-                reading("cf.exists", 3, CUCKOO).flags(FAST).runs(call -> lookUp(call)
-                        .accept(call.argument(2))),
+                reading("cf.exists", 3, CUCKOO)
+                        .flags(FAST)
+                        .runs(call -> lookUp(call).accept(call.argument(2))),
                 reading("cf.mexists", -3, CUCKOO).flags(FAST).runs(call -> replyForEachItem(call, lookUp(call))),
                 reading("cf.count", 3, CUCKOO).flags(FAST).runs(CuckooCommands::count),
                 shrinking("cf.del", 3).flags(FAST).runs(CuckooCommands::delete),

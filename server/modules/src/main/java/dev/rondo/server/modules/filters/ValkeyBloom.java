@@ -52,12 +52,11 @@ final class ValkeyBloom implements BloomScheme {
         long first = SeededHash.sipHash(input, keys.getLong(), keys.getLong());
         long second = SeededHash.sipHash(input, keys.getLong(), keys.getLong());
         return (number, bits) -> {
-            long hash =
-                    switch (number) {
-                        case 0 -> first;
-                        case 1 -> second;
-                        default -> Long.remainderUnsigned(first + number * second, LARGEST_PRIME);
-                    };
+            long hash = switch (number) {
+                case 0 -> first;
+                case 1 -> second;
+                default -> Long.remainderUnsigned(first + number * second, LARGEST_PRIME);
+            };
             return HEADER_BYTES * Byte.SIZE + Long.remainderUnsigned(hash, bits);
         };
     }

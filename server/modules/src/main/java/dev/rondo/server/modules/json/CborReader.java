@@ -50,23 +50,22 @@ final class CborReader {
     private Object value(int levels) throws MalformedJsonException, RdbFormatException {
         int head = (int) bigEndian(1);
         long argument = argument(head);
-        Object value =
-                switch (MAJORS.get(head >>> INFO_BITS)) {
-                    case UNSIGNED -> JsonNumbers.unsigned(argument);
-                    case NEGATIVE -> {
-                        require(argument >= 0);
-                        yield -1 - argument;
-                    }
-                    case BYTES -> throw invalid();
-                    case TEXT -> text(count(argument));
-                    case ARRAY -> items(count(argument), false, JsonDocument.descend(levels));
-                    case MAP -> JsonObject.of(items(count(argument), true, JsonDocument.descend(levels)));
-                    case TAG -> {
-                        require(levels > 0);
-                        yield typedArray(argument);
-                    }
-                    case SIMPLE -> simple(head & INFO_MASK, argument);
-                };
+        Object value = switch (MAJORS.get(head >>> INFO_BITS)) {
+            case UNSIGNED -> JsonNumbers.unsigned(argument);
+            case NEGATIVE -> {
+                require(argument >= 0);
+                yield -1 - argument;
+            }
+            case BYTES -> throw invalid();
+            case TEXT -> text(count(argument));
+            case ARRAY -> items(count(argument), false, JsonDocument.descend(levels));
+            case MAP -> JsonObject.of(items(count(argument), true, JsonDocument.descend(levels)));
+            case TAG -> {
+                require(levels > 0);
+                yield typedArray(argument);
+            }
+            case SIMPLE -> simple(head & INFO_MASK, argument);
+        };
         return budget.built(value);
     }
 

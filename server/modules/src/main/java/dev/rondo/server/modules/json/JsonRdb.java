@@ -96,15 +96,14 @@ final class JsonRdb {
         if (kind == null) {
             throw new MalformedJsonException("unknown tag " + tag);
         }
-        Object value =
-                switch (kind) {
-                    case NULL -> Kind.NULL;
-                    case BOOLEAN -> Ascii.string(in.readString()).equals("1");
-                    case NUMBER -> tag == INTEGER_TAG ? (Object) in.readLong() : JsonNumbers.finite(in.readDouble());
-                    case STRING -> JsonStrings.checked(in.readString(), budget);
-                    case ARRAY -> items(false, JsonDocument.descend(levels));
-                    case OBJECT -> JsonObject.of(items(true, JsonDocument.descend(levels)));
-                };
+        Object value = switch (kind) {
+            case NULL -> Kind.NULL;
+            case BOOLEAN -> Ascii.string(in.readString()).equals("1");
+            case NUMBER -> tag == INTEGER_TAG ? (Object) in.readLong() : JsonNumbers.finite(in.readDouble());
+            case STRING -> JsonStrings.checked(in.readString(), budget);
+            case ARRAY -> items(false, JsonDocument.descend(levels));
+            case OBJECT -> JsonObject.of(items(true, JsonDocument.descend(levels)));
+        };
         return budget.built(value);
     }
 

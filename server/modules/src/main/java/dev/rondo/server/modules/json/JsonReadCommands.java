@@ -159,8 +159,12 @@ final class JsonReadCommands {
         JsonPath path = json.path(2);
         Object root = json.rootFor(path, JsonCall.NO_KEY);
         List<Object> values = root == null ? List.of() : json.find(path, root);
-        json.replyEach(path, values, Kind.OBJECT, noPathOr(Kind.OBJECT), value -> json.values()
-                .names((JsonObject) value));
+        json.replyEach(
+                path,
+                values,
+                Kind.OBJECT,
+                noPathOr(Kind.OBJECT),
+                value -> json.values().names((JsonObject) value));
     }
 
     private static void objlen(JsonCall json) {

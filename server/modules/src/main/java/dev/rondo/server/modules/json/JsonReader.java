@@ -128,16 +128,15 @@ final class JsonReader {
 
     private Object value(JsonParser parser, int levels) throws IOException, MalformedJsonException {
         tokenChars = 0;
-        Object value =
-                switch (parser.currentToken()) {
-                    case START_OBJECT -> JsonObject.of(items(parser, levels));
-                    case START_ARRAY -> rounded(items(parser, levels));
-                    case FIELD_NAME, VALUE_STRING -> string(parser.getText());
-                    case VALUE_NUMBER_INT -> integer(parser);
-                    case VALUE_NUMBER_FLOAT -> JsonNumbers.finite(parser.getDoubleValue());
-                    case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
-                    default -> Kind.NULL;
-                };
+        Object value = switch (parser.currentToken()) {
+            case START_OBJECT -> JsonObject.of(items(parser, levels));
+            case START_ARRAY -> rounded(items(parser, levels));
+            case FIELD_NAME, VALUE_STRING -> string(parser.getText());
+            case VALUE_NUMBER_INT -> integer(parser);
+            case VALUE_NUMBER_FLOAT -> JsonNumbers.finite(parser.getDoubleValue());
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            default -> Kind.NULL;
+        };
         return budget.built(value);
     }
 

@@ -25,12 +25,11 @@ final class JsonScalarCommands {
             if (left instanceof Long one && right instanceof Long other && (this != POWER || other >= 0)) {
                 return exact(one, other);
             }
-            double result =
-                    switch (this) {
-                        case ADD -> left.doubleValue() + right.doubleValue();
-                        case MULTIPLY -> left.doubleValue() * right.doubleValue();
-                        case POWER -> StrictMath.pow(left.doubleValue(), right.doubleValue()); // the same on replicas
-                    };
+            double result = switch (this) {
+                case ADD -> left.doubleValue() + right.doubleValue();
+                case MULTIPLY -> left.doubleValue() * right.doubleValue();
+                case POWER -> StrictMath.pow(left.doubleValue(), right.doubleValue()); // the same on replicas
+            };
             if (!Double.isFinite(result)) {
                 throw new CommandException("ERR result is not a number");
             }

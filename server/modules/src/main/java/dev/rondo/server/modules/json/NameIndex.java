@@ -80,9 +80,10 @@ final class NameIndex {
 
     NameIndex without(byte[] name, int position) {
         long entry = entry(name, position);
-        return changed(entry, 0, leaf -> Arrays.stream(leaf)
-                .filter(each -> each != entry)
-                .toArray());
+        return changed(
+                entry,
+                0,
+                leaf -> Arrays.stream(leaf).filter(each -> each != entry).toArray());
     }
 
     private NameIndex changed(long entry, int shift, UnaryOperator<long[]> change) {

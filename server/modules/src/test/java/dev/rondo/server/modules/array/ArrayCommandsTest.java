@@ -22,8 +22,7 @@ class ArrayCommandsTest {
 
     @Test
     void anArrayHasHolesAndEndsWithItsLastElement() {
-        assertReplies(
-                """
+        assertReplies("""
                 ARSET a 62 x y z => 3
                 ARMSET a 63 Y 1000 far => 1
                 ARLEN a => 1001
@@ -44,8 +43,7 @@ class ArrayCommandsTest {
 
     @Test
     void indexesHaveSixtyFourBits() {
-        assertReplies(
-                """
+        assertReplies("""
                 ARSET b 18446744073709551614 x y => -ERR array index overflow
                 ARSET b 18446744073709551614 x => 1
                 ARLEN b => '18446744073709551615'
@@ -61,8 +59,7 @@ class ArrayCommandsTest {
 
     @Test
     void aRingKeepsItsNewestElementsWhenItsSizeChanges() {
-        assertReplies(
-                """
+        assertReplies("""
                 ARRING c 3 a b c d => 0
                 ARGETRANGE c 0 2 => ['d', 'b', 'c']
                 ARLASTITEMS c 9 => ['b', 'c', 'd']
@@ -78,8 +75,7 @@ class ArrayCommandsTest {
 
     @Test
     void aggregatesSkipWhatIsNoNumber() {
-        assertReplies(
-                """
+        assertReplies("""
                 ARINSERT d 0.1 0.2 word -7.9 nan 1e30 inf -inf => 7
                 AROP d 0 2 SUM => '0.3'
                 AROP d 0 5 MIN => '-7.9'
@@ -93,8 +89,7 @@ class ArrayCommandsTest {
 
     @Test
     void aSearchCombinesConditions() {
-        assertReplies(
-                """
+        assertReplies("""
                 ARINSERT e Error aaab error-42 (x) => 3
                 ARGREP e - + EXACT error NOCASE => [0]
                 ARGREP e + - MATCH aab GLOB *2 WITHVALUES => [[2, 'error-42'], [1, 'aaab']]

@@ -70,12 +70,11 @@ class FilterCommandsTest {
     }
 
     private static void check(CommandTester tester, String command, String reply) {
-        String expected =
-                switch (reply) {
-                    case "WRONGTYPE" -> "-WRONGTYPE ...";
-                    case "ARITY" -> "-ERR wrong number of arguments ...";
-                    default -> reply;
-                };
+        String expected = switch (reply) {
+            case "WRONGTYPE" -> "-WRONGTYPE ...";
+            case "ARITY" -> "-ERR wrong number of arguments ...";
+            default -> reply;
+        };
         String actual = tester.run(command);
         if (!expected.endsWith("...") || !actual.startsWith(expected.replace("...", ""))) {
             assertEquals(expected, actual, command);

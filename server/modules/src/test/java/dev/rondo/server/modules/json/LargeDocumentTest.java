@@ -62,8 +62,9 @@ class LargeDocumentTest {
             drain.run();
             assertTrue(out.array().length <= 128 << 10);
             assertText(text, new RdbReader(file.toByteArray(), 0, file.size()).readValue(document.rdbType(), TYPES));
-            assertThrows(RdbFormatException.class, () -> new RdbReader(file.toByteArray(), 0, file.size() - 2)
-                    .readValue(document.rdbType(), TYPES));
+            assertThrows(
+                    RdbFormatException.class,
+                    () -> new RdbReader(file.toByteArray(), 0, file.size() - 2).readValue(document.rdbType(), TYPES));
         }
     }
 

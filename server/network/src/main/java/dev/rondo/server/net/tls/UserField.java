@@ -24,20 +24,19 @@ public enum UserField {
 
     /** The names have one char for each byte of their UTF-8, like those of users. */
     List<String> namesIn(X509Certificate certificate) throws CertificateException {
-        Stream<?> names =
-                switch (this) {
-                    case OFF -> Stream.empty();
-                    case CN ->
-                        subject(certificate).getRdns().stream()
-                                .filter(part -> part.getType().equals("CN"))
-                                .limit(1)
-                                .map(Rdn::getValue);
-                    case URI ->
-                        Stream.ofNullable(certificate.getSubjectAlternativeNames())
-                                .flatMap(Collection::stream)
-                                .filter(name -> URI_TAG.equals(name.get(0)))
-                                .map(name -> name.get(1));
-                };
+        Stream<?> names = switch (this) {
+            case OFF -> Stream.empty();
+            case CN ->
+                subject(certificate).getRdns().stream()
+                        .filter(part -> part.getType().equals("CN"))
+                        .limit(1)
+                        .map(Rdn::getValue);
+            case URI ->
+                Stream.ofNullable(certificate.getSubjectAlternativeNames())
+                        .flatMap(Collection::stream)
+                        .filter(name -> URI_TAG.equals(name.get(0)))
+                        .map(name -> name.get(1));
+        };
         return names.filter(String.class::isInstance)
                 .map(name -> Ascii.string(name.toString().getBytes(StandardCharsets.UTF_8)))
                 .toList();

@@ -10,13 +10,12 @@ import java.nio.charset.StandardCharsets;
 final class Logfmt extends EncoderBase<ILoggingEvent> {
     @Override
     public byte[] encode(ILoggingEvent event) {
-        String level =
-                switch (event.getLevel().toInt()) {
-                    case Level.TRACE_INT -> "debug";
-                    case Level.DEBUG_INT -> "verbose";
-                    case Level.INFO_INT -> "notice";
-                    default -> "warning";
-                };
+        String level = switch (event.getLevel().toInt()) {
+            case Level.TRACE_INT -> "debug";
+            case Level.DEBUG_INT -> "verbose";
+            case Level.INFO_INT -> "notice";
+            default -> "warning";
+        };
         String message = JsonEscapeUtil.jsonEscapeString(LogFile.text(event)).replace("\\/", "/");
         String line = "pid=" + ProcessHandle.current().pid() + " timestamp=\"" + event.getInstant() + "\" level="
                 + level + " message=\"" + message + "\"\n";

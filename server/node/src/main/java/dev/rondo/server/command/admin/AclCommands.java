@@ -73,8 +73,10 @@ public final class AclCommands {
                                 .redacts(Redaction.from(2))
                                 .runs(this::setUser),
                         admin("users", 2).routing(Routing.CLUSTER_STATE).runs(this::users),
-                        sub("whoami", 2).routing(Routing.CONNECTION).runs(call -> call.reply()
-                                .bulk(Client.of(call).login().account().name())))
+                        sub("whoami", 2)
+                                .routing(Routing.CONNECTION)
+                                .runs(call -> call.reply()
+                                        .bulk(Client.of(call).login().account().name())))
                 .container());
     }
 

@@ -50,8 +50,9 @@ public final class IntrospectionCommands {
                 .acl(Category.CONNECTION)
                 .tips("nondeterministic_output_order")
                 .subcommands(
-                        sub("count", 2).runs(call -> call.reply()
-                                .integer(table().commands().size())),
+                        sub("count", 2)
+                                .runs(call ->
+                                        call.reply().integer(table().commands().size())),
                         sub("docs", -2).tips("nondeterministic_output_order").runs(this::docs),
                         sub("getkeys", -3).redacts(Redaction.from(3)).runs(call -> keys(call, false)),
                         sub("getkeysandflags", -3).redacts(Redaction.from(3)).runs(call -> keys(call, true)),

@@ -86,9 +86,10 @@ public final class NodeMetrics {
                         }
                     }
                 })
-                .counters("rondo_errors", "Errors that clients got, by their first word", values -> node.errorStats()
-                        .counts()
-                        .forEach((code, count) -> values.add(count, "code", code)));
+                .counters(
+                        "rondo_errors",
+                        "Errors that clients got, by their first word",
+                        values -> node.errorStats().counts().forEach((code, count) -> values.add(count, "code", code)));
     }
 
     /** Adds a counter of each command that was used. */

@@ -15,8 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class FunctionCommandsTest {
-    private static final String LIBRARY =
-            """
+    private static final String LIBRARY = """
             #!lua name=lib
             local calls = 0
             redis.register_function('count', function() calls = calls + 1 return calls end)
@@ -74,10 +73,7 @@ class FunctionCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '~',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '~', textBlock = """
             redis.register_function()                   ~ wrong number of arguments to redis.register_function
             redis.register_function({}, 1)              ~ first argument to redis.register_function must be a string
             redis.register_function('f', 1)             ~ second argument to redis.register_function must be a function

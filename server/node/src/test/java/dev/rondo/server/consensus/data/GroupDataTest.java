@@ -289,15 +289,14 @@ class GroupDataTest {
         int database = random.nextInt(2);
         String key = "k" + random.nextInt(30);
         String other = "k" + random.nextInt(30);
-        String line =
-                switch (random.nextInt(8)) {
-                    case 0 -> "MOVE " + key + " " + (1 - database);
-                    case 1 -> "COPY " + key + " " + other + " DB " + (1 - database) + " REPLACE";
-                    case 2 -> "LMOVE " + key + " " + other + " LEFT RIGHT";
-                    case 3 -> "SORT " + key + " LIMIT 0 5 STORE " + other;
-                    case 4 -> maySwap && random.nextInt(20) == 0 ? "SWAPDB 0 1" : "DEL " + key + " " + other;
-                    default -> "RPUSH " + key + " " + random.nextInt(1000);
-                };
+        String line = switch (random.nextInt(8)) {
+            case 0 -> "MOVE " + key + " " + (1 - database);
+            case 1 -> "COPY " + key + " " + other + " DB " + (1 - database) + " REPLACE";
+            case 2 -> "LMOVE " + key + " " + other + " LEFT RIGHT";
+            case 3 -> "SORT " + key + " LIMIT 0 5 STORE " + other;
+            case 4 -> maySwap && random.nextInt(20) == 0 ? "SWAPDB 0 1" : "DEL " + key + " " + other;
+            default -> "RPUSH " + key + " " + random.nextInt(1000);
+        };
         node.run(database, line);
     }
 }

@@ -92,10 +92,7 @@ class HashExpiryCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             HEXPIRE h 10 FIELDS 2 a       | ERR wrong number of arguments
             HEXPIRE h 10 FIELDS 0 a       | ERR Parameter `numFields` should be greater than 0
             HEXPIRE h 10 FIELDS x a       | ERR Parameter `numFields` should be greater than 0

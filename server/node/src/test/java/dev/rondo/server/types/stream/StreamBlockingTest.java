@@ -241,10 +241,7 @@ class StreamBlockingTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             DEL s                       | NOGROUP
             UNLINK s                    | NOGROUP
             FLUSHALL                    | NOGROUP

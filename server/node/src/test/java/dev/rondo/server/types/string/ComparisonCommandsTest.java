@@ -42,10 +42,7 @@ class ComparisonCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             SET {t}k new IFEQ old                     | +OK    | SET {t}k new
             SET {t}k new ifeq old GET                 | $3 old | SET {t}k new
             SET {t}k new IFEQ old EX 10               | +OK    | SET {t}k new PXAT 1700000010000
@@ -78,10 +75,7 @@ class ComparisonCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             DELEX {t}k                        | :1    | DEL {t}k
             DELEX {t}l                        | :1    | DEL {t}l
             DELEX {t}m                        | :0    |
@@ -111,10 +105,7 @@ class ComparisonCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             SET {t}k new IFEQ             | ERR syntax error
             SET {t}k new NX IFNE old      | ERR syntax error
             SET {t}k new XX IFDEQ old     | ERR syntax error
@@ -186,10 +177,7 @@ class ComparisonCommandsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             SET k v                | OW update
             SET k v IFEQ a         | RW update
             SET k v IFDNE a GET    | RW access update

@@ -93,14 +93,13 @@ class LargeCopyTest {
     // ---- values ----
 
     private Value valueOf(String type, int elements) {
-        Value value =
-                switch (type) {
-                    case "hash" -> new HashValue();
-                    case "set" -> new SetValue();
-                    case "zset" -> new SortedSetValue();
-                    case "list" -> new ListValue();
-                    default -> new StreamValue();
-                };
+        Value value = switch (type) {
+            case "hash" -> new HashValue();
+            case "set" -> new SetValue();
+            case "zset" -> new SortedSetValue();
+            case "list" -> new ListValue();
+            default -> new StreamValue();
+        };
         for (int i = 0; i < elements; i++) {
             put(value, 100 * elements);
         }

@@ -38,9 +38,10 @@ public final class ReplicaNodes {
         Map<Member, NavigableSet<Member>> primaries = new TreeMap<>(ServedRange.BY_ID);
         members.forEach(member -> primaries.put(member, new TreeSet<>(ServedRange.BY_ID)));
         for (ServedRange run : served) {
-            run.replicas().forEach(replica -> primaries
-                    .computeIfAbsent(replica, member -> new TreeSet<>(ServedRange.BY_ID))
-                    .add(run.primary()));
+            run.replicas()
+                    .forEach(replica -> primaries
+                            .computeIfAbsent(replica, member -> new TreeSet<>(ServedRange.BY_ID))
+                            .add(run.primary()));
         }
         primaries.forEach((member, all) -> byMember.put(member, replicas(member, all)));
     }

@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param slotReport what the planner knows of the node; null with Raft
  */
 record NodeReport(
-        long incarnation, Intent intent, String outage, List<ReplicaSet> served, @Nullable SlotReport slotReport) {
+        long incarnation,
+        Intent intent,
+        String outage,
+        List<ReplicaSet> served,
+        @Nullable SlotReport slotReport) {
 
     /** Whether the cluster can count on this node. */
     boolean isDependable() {

@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * @param findings why the cluster is not safe; empty if it is
  * @param activity the change that is under way, as a sentence; null if the cluster is at rest
  */
-public record Safety(List<Finding> findings, List<NodeVerdict> nodes, @Nullable String activity) {
+public record Safety(
+        List<Finding> findings,
+        List<NodeVerdict> nodes,
+        @Nullable String activity) {
 
     /** The kinds of findings, the worst first. */
     public enum Risk {

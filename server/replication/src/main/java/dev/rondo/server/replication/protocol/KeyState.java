@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * @param value null if the key does not exist
  * @param isFlush whether this is a flush, which has no key
  */
-public record KeyState(byte[] key, long version, long expireAtMs, @Nullable Object value, boolean isFlush) {
+public record KeyState(
+        byte[] key, long version, long expireAtMs, @Nullable Object value, boolean isFlush) {
     private static final byte ABSENT = 0;
     private static final byte PRESENT = 1;
     private static final byte FLUSHED = 2;

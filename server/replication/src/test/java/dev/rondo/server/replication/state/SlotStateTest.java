@@ -38,10 +38,7 @@ class SlotStateTest {
 
     /** The shortest way to each phase, and where a slot can go from there: the picture in the documentation. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             ABSENT                             | MISSING PRIMARY
             MISSING                            | SYNCING IN_SYNC ORPHANED PRIMARY ABSENT MERGING
             MISSING SYNCING                    | MISSING IN_SYNC ORPHANED PRIMARY ABSENT MERGING

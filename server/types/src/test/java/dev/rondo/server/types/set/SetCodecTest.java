@@ -30,10 +30,7 @@ class SetCodecTest {
 
     /** Recorded from DUMP of redis-server 7.0.15. */
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             -5 1 100000 2 3       | 0b1c0400000005000000fbffffff010000000200000003000000a08601000a00d365f8d8af8752ac
             1 9223372036854775807 | 0b1808000000020000000100000000000000ffffffffffffff7f0a009420a5a3363d85ab
             5 6                   | 0b0c0200000002000000050006000a004c2b2494cf2288b8

@@ -77,10 +77,11 @@ class StreamGroupTest {
         }
         assertSame(group, model);
         StreamGroup copy = group.copy();
-        group.consumers().forEach(each -> each.pending().forEach(StreamId.MIN, entry -> {
-            group.assign(entry.id(), each, 0, 0);
-            return true;
-        }));
+        group.consumers()
+                .forEach(each -> each.pending().forEach(StreamId.MIN, entry -> {
+                    group.assign(entry.id(), each, 0, 0);
+                    return true;
+                }));
         assertSame(copy, model);
     }
 

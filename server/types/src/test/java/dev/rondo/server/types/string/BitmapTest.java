@@ -80,17 +80,16 @@ class BitmapTest {
             for (int i = 0; i < operands.length; i++) {
                 count += at / 8 < lengths[i] && bit(operands[i], at) ? 1 : 0;
             }
-            boolean isSet =
-                    switch (operation) {
-                        case AND -> count == operands.length;
-                        case OR -> count > 0;
-                        case XOR -> count % 2 == 1;
-                        case NOT -> !first;
-                        case DIFF -> first && count == 1;
-                        case DIFF1 -> !first && count > 0;
-                        case ANDOR -> first && count > 1;
-                        case ONE -> count == 1;
-                    };
+            boolean isSet = switch (operation) {
+                case AND -> count == operands.length;
+                case OR -> count > 0;
+                case XOR -> count % 2 == 1;
+                case NOT -> !first;
+                case DIFF -> first && count == 1;
+                case DIFF1 -> !first && count > 0;
+                case ANDOR -> first && count > 1;
+                case ONE -> count == 1;
+            };
             expected[at / 8] |= (byte) (isSet ? 0x80 >> at % 8 : 0);
         }
         List<StringBytes> views = new ArrayList<>();

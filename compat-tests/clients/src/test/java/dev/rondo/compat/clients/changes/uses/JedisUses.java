@@ -32,16 +32,15 @@ public final class JedisUses implements Use.Library {
         Set<HostAndPort> nodes =
                 ports.stream().map(port -> new HostAndPort("127.0.0.1", port)).collect(Collectors.toSet());
         JedisCluster redis = hasSettings ? withRefresh(nodes) : new JedisCluster(nodes);
-        Use.Round round =
-                switch (action) {
-                    case "GET, SET" -> () -> getAndSet(redis, prefix);
-                    case "SCAN" ->
-                        () -> Use.checkAllFound(
-                                redis.scanIteration(BATCH, Use.LASTING_PATTERN).collect(new ArrayList<>()));
-                    case "KEYS" -> () -> Use.checkAllFound(redis.keys(Use.LASTING_PATTERN));
-                    case "pipeline" -> () -> pipelineBetweenCommands(redis, prefix);
-                    default -> throw new IllegalArgumentException(action);
-                };
+        Use.Round round = switch (action) {
+            case "GET, SET" -> () -> getAndSet(redis, prefix);
+            case "SCAN" ->
+                () -> Use.checkAllFound(
+                        redis.scanIteration(BATCH, Use.LASTING_PATTERN).collect(new ArrayList<>()));
+            case "KEYS" -> () -> Use.checkAllFound(redis.keys(Use.LASTING_PATTERN));
+            case "pipeline" -> () -> pipelineBetweenCommands(redis, prefix);
+            default -> throw new IllegalArgumentException(action);
+        };
         return Use.of(round, redis::close);
     }
 

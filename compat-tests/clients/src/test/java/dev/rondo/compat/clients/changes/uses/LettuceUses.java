@@ -39,14 +39,13 @@ public final class LettuceUses implements Use.Library {
             client.setOptions(ClusterLettuceApp.options());
         }
         RedisAdvancedClusterCommands<String, String> redis = client.connect().sync();
-        Use.Round round =
-                switch (action) {
-                    case "GET, SET" -> () -> getAndSet(redis, prefix);
-                    case "SCAN" -> () -> Use.checkAllFound(scan(redis));
-                    case "shard channels" -> subscribe(client, redis::spublish, true, new Hearing(prefix));
-                    case "channels" -> subscribe(client, redis::publish, false, new Hearing(prefix));
-                    default -> throw new IllegalArgumentException(action);
-                };
+        Use.Round round = switch (action) {
+            case "GET, SET" -> () -> getAndSet(redis, prefix);
+            case "SCAN" -> () -> Use.checkAllFound(scan(redis));
+            case "shard channels" -> subscribe(client, redis::spublish, true, new Hearing(prefix));
+            case "channels" -> subscribe(client, redis::publish, false, new Hearing(prefix));
+            default -> throw new IllegalArgumentException(action);
+        };
         return Use.of(round, () -> client.shutdown(0, 2, TimeUnit.SECONDS));
     }
 

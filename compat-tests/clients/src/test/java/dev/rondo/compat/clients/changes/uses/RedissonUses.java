@@ -46,15 +46,14 @@ public final class RedissonUses implements Use.Library {
                     .setScanInterval(1000);
         }
         RedissonClient redis = Redisson.create(config);
-        Use.Round round =
-                switch (action) {
-                    case "GET, SET" -> () -> getAndSet(redis, prefix);
-                    case "SCAN" -> () -> Use.checkAllFound(scan(redis));
-                    case "shard channels" -> subscribe(redis::getShardedTopic, new Hearing(prefix));
-                    case "channels" -> subscribe(redis::getTopic, new Hearing(prefix));
-                    case "locks" -> waitForLocks(redis, prefix);
-                    default -> throw new IllegalArgumentException(action);
-                };
+        Use.Round round = switch (action) {
+            case "GET, SET" -> () -> getAndSet(redis, prefix);
+            case "SCAN" -> () -> Use.checkAllFound(scan(redis));
+            case "shard channels" -> subscribe(redis::getShardedTopic, new Hearing(prefix));
+            case "channels" -> subscribe(redis::getTopic, new Hearing(prefix));
+            case "locks" -> waitForLocks(redis, prefix);
+            default -> throw new IllegalArgumentException(action);
+        };
         return Use.of(round, () -> redis.shutdown(0, 2, TimeUnit.SECONDS));
     }
 

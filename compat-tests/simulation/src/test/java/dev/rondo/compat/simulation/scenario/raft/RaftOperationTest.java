@@ -40,8 +40,9 @@ class RaftOperationTest {
 
         assertEquals(integer(1), client.command("WAIT", "1", "0"));
         for (Machine node : cluster.nodes()) {
-            cluster.eventually(ofSeconds(1), () -> RaftGroups.readCopy(cluster, node, "copied")
-                    .equals(bulk("1")));
+            cluster.eventually(
+                    ofSeconds(1),
+                    () -> RaftGroups.readCopy(cluster, node, "copied").equals(bulk("1")));
         }
     }
 

@@ -41,8 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Who may found and join a replicated server. */
 class GroupMembersTest {
 
-    private static final String LIBRARY =
-            """
+    private static final String LIBRARY = """
             #!lua name=lib
             redis.register_function('read', function() redis.call('select', 3) return redis.call('get', 'k') end)""";
     private static final Reply VALUE = bulk("in the AOF");

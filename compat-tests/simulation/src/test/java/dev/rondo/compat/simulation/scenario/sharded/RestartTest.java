@@ -79,8 +79,9 @@ class RestartTest {
 
     private void fill(Mode mode, String... directives) {
         cluster = scenario.prepare(Form.SHARDED, mode, 3, directives);
-        cluster.nodes().forEach(node -> node.configure("rdbcompression no", "rebalance-slots 16384")
-                .start());
+        cluster.nodes()
+                .forEach(node -> node.configure("rdbcompression no", "rebalance-slots 16384")
+                        .start());
         cluster.awaitWhole();
         away = cluster.node(0);
         owners = owners();

@@ -215,8 +215,9 @@ class StalledLinksTest {
             cluster.sleep(ofMillis(5));
         }
 
-        cluster.eventually(ofSeconds(1), () -> run(cluster.connect(behind, Port.REPLICA), "GET small")
-                .equals("999"));
+        cluster.eventually(
+                ofSeconds(1),
+                () -> run(cluster.connect(behind, Port.REPLICA), "GET small").equals("999"));
     }
 
     @Test

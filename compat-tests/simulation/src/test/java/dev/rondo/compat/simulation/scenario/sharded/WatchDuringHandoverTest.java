@@ -47,8 +47,10 @@ class WatchDuringHandoverTest {
 
         old.stop();
         assertTrue(cluster.simulation()
-                .await(Duration.ofSeconds(20), Duration.ofMillis(5), () -> cluster.ask(next, "SET", watched, "changed")
-                        .equals(OK)));
+                .await(
+                        Duration.ofSeconds(20),
+                        Duration.ofMillis(5),
+                        () -> cluster.ask(next, "SET", watched, "changed").equals(OK)));
 
         client.command("MULTI");
         client.command(Cluster.words(command.formatted(other)));

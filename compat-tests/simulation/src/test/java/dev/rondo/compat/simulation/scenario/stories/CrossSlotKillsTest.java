@@ -113,8 +113,10 @@ class CrossSlotKillsTest {
     @Test
     void theTotalIsTheSameInEveryAnswerWithLateMessagesAndOldLeaders() {
         openBank();
-        List<Supplier<Runnable>> faults =
-                List.of(() -> cluster.isolate(cluster.node(0)), cluster.node(1)::pause, () -> cluster.simulation()
+        List<Supplier<Runnable>> faults = List.of(
+                () -> cluster.isolate(cluster.node(0)),
+                cluster.node(1)::pause,
+                () -> cluster.simulation()
                         .impair(List.of(cluster.node(2)), cluster.nodes(), Impairment.slow(1_500_000_000)));
 
         for (Supplier<Runnable> fault : faults) {

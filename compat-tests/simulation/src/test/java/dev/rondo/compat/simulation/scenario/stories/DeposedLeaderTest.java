@@ -102,8 +102,13 @@ class DeposedLeaderTest {
 
         Runnable resume = leader.pause();
         assertTrue(cluster.simulation()
-                .await(ofSeconds(5), ofMillis(2), () -> locks.stream().anyMatch(lock -> rivals.stream()
-                        .anyMatch(rival -> rival.command("SET", lock, "other").equals(OK)))));
+                .await(
+                        ofSeconds(5),
+                        ofMillis(2),
+                        () -> locks.stream()
+                                .anyMatch(lock -> rivals.stream()
+                                        .anyMatch(rival -> rival.command("SET", lock, "other")
+                                                .equals(OK)))));
         watchers.values().forEach(client -> client.sendRaw("EXEC\r\n"));
         resume.run();
 

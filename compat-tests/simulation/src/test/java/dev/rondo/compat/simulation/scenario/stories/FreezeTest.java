@@ -51,8 +51,9 @@ class FreezeTest {
         StubbornWriter writer = new StubbornWriter(cluster, owners.get(0), "{k}");
 
         Runnable resume = owners.get(0).pause();
-        cluster.eventually(ofSeconds(4), () -> cluster.ask(owners.get(1), "SET", "{k}heir", "here")
-                .equals(OK));
+        cluster.eventually(
+                ofSeconds(4),
+                () -> cluster.ask(owners.get(1), "SET", "{k}heir", "here").equals(OK));
         resume.run();
         writer.awaitRefusal();
         cluster.awaitWhole();

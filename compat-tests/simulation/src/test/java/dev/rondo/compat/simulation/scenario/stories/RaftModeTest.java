@@ -91,8 +91,11 @@ class RaftModeTest {
 
         assertTrue(cluster.ask(alone, "SET", "cut-off", "alone").isError());
         cluster.eventually(SERVICE_RESUMES, () -> isError(cluster.ask(alone, "GET", "cut-off"), "CLUSTERDOWN"));
-        cluster.eventually(SERVICE_RESUMES, () -> cluster.others(alone).stream()
-                .anyMatch(node -> cluster.ask(node, "SET", "cut-off", "others").equals(OK)));
+        cluster.eventually(
+                SERVICE_RESUMES,
+                () -> cluster.others(alone).stream()
+                        .anyMatch(node ->
+                                cluster.ask(node, "SET", "cut-off", "others").equals(OK)));
         Duration start = cluster.simulation().now();
         KEYS.forEach(key -> assertError("CLUSTERDOWN", cluster.ask(alone, "GET", key)));
         assertTrue(cluster.simulation().now().minus(start).toMillis() < 500, "a request has waited for an election");
@@ -122,9 +125,11 @@ class RaftModeTest {
     /** Asks each node until one serves the key. Repeating a SET does no harm here, because nobody else writes. */
     private Reply insist(String... command) {
         List<Reply> served = new ArrayList<>();
-        cluster.eventually(SERVICE_RESUMES, () -> cluster.others().stream()
-                .map(node -> cluster.ask(node, command))
-                .anyMatch(reply -> !reply.isError() && served.add(reply)));
+        cluster.eventually(
+                SERVICE_RESUMES,
+                () -> cluster.others().stream()
+                        .map(node -> cluster.ask(node, command))
+                        .anyMatch(reply -> !reply.isError() && served.add(reply)));
         return served.get(0);
     }
 }

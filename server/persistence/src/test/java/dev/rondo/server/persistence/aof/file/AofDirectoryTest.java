@@ -58,8 +58,7 @@ class AofDirectoryTest {
         Path snapshot = Files.writeString(directory.unfinishedBase(), "REDIS");
         directory.addIncrement().close();
         directory.replaceBase(snapshot, first);
-        String expected =
-                """
+        String expected = """
             file appendonly.aof.1.base.rdb seq 1 type b
             file appendonly.aof.2.incr.aof seq 2 type i
             file appendonly.aof.3.incr.aof seq 3 type i

@@ -13,8 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ManifestTest {
-    private static final String REDIS =
-            """
+    private static final String REDIS = """
             file appendonly.aof.2.base.rdb seq 2 type b
             file appendonly.aof.1.base.rdb seq 1 type h
             file appendonly.aof.4.incr.aof seq 4 type i
@@ -58,10 +57,7 @@ class ManifestTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
             file a seq 1                  | form
             file a seq 1 type             | form
             file 'a seq 1 type i          | form
@@ -97,8 +93,7 @@ class ManifestTest {
         Part base = manifest.nextBase("appendonly.aof");
         assertEquals(new Part("appendonly.aof.3.base.rdb", 3), base);
         assertEquals(new Part("appendonly.aof.6.incr.aof", 6), manifest.nextIncrement("appendonly.aof"));
-        String expected =
-                """
+        String expected = """
             file appendonly.aof.3.base.rdb seq 3 type b
             file appendonly.aof.1.base.rdb seq 1 type h
             file appendonly.aof.2.base.rdb seq 2 type h

@@ -50,7 +50,7 @@
     <selenium.version>4.55.0</selenium.version>
     <guava.version>33.8.0-jre</guava.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
-    <jackson.version>2.23.1</jackson.version>
+    <jackson.version>3.3.1</jackson.version>
     <re2j.version>1.9</re2j.version>
     <fabric8.version>8.0.0</fabric8.version>
     <gson.version>2.15.0</gson.version>
@@ -345,7 +345,7 @@
         <version>${hash4j.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.fasterxml.jackson.core</groupId>
+        <groupId>tools.jackson.core</groupId>
         <artifactId>jackson-core</artifactId>
         <version>${jackson.version}</version>
       </dependency>

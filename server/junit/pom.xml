@@ -198,8 +198,8 @@
                   <shadedPattern>dev.rondo.shaded.com.google</shadedPattern>
                 </relocation>
                 <relocation>
-                  <pattern>com.fasterxml</pattern>
-                  <shadedPattern>dev.rondo.shaded.com.fasterxml</shadedPattern>
+                  <pattern>tools.jackson</pattern>
+                  <shadedPattern>dev.rondo.shaded.tools.jackson</shadedPattern>
                 </relocation>
                 <relocation>
                   <pattern>com.dynatrace</pattern>

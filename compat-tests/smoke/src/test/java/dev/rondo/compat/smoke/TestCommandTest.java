@@ -126,7 +126,7 @@ class TestCommandTest {
         assertContains(outputOf(all.start(), 1), "repeat: ./rondo lint\n    /rondo/Slot.java:[7,1] [NullAway]");
 
         install("java", "echo jdk.compiler@26");
-        assertContains(outputOf(all.start(), 0), "need Java 17 to 25");
+        assertContains(outputOf(all.start(), 0), "need Java 25");
     }
 
     @Test

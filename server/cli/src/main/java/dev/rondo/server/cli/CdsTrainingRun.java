@@ -17,16 +17,16 @@ import java.util.concurrent.CompletableFuture;
  * needs. The launcher does this after each build. With the resulting archive, nodes start in half the time or less.
  *
  * <p>It also sends a command of each family. Otherwise their classes would be loaded from the jars at their first use,
- * while the clients of an event loop wait. Since Java 25, the archive also tells the compiler which code is hot. So the
- * nodes of both forms get some load.
+ * while the clients of an event loop wait. The archive also tells the compiler which code is hot. So the nodes of both
+ * forms get some load.
  */
 final class CdsTrainingRun {
     private static final int TIMEOUT_MS = 5_000;
     /** How many times the nodes are asked whether one has a copy of the other's key, each time for up to 1 s. */
     private static final int ATTEMPTS = 20;
 
-    /** The writes for each form. The compiler's profiles need many, and the classes only one. */
-    private static final int WRITES = Runtime.version().feature() >= 25 ? 40_000 : 1;
+    /** The writes for each form. The compiler's profiles need many. */
+    private static final int WRITES = 40_000;
 
     private static final int WRITES_IN_FLIGHT = 8;
 

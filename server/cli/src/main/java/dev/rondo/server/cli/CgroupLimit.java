@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Reads the memory limit of this process from its control groups, version 1 or 2. The JVM does so too. But Java 17
- * misses the limit of a parent group, such as a slice of systemd, and no JVM tells whether there is a limit at all.
+ * Reads the memory limit of this process from its control groups, version 1 or 2. The JVM does so too. But it does
+ * not tell whether there is a limit at all.
  */
 final class CgroupLimit {
     private CgroupLimit() {}

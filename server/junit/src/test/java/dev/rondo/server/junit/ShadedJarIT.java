@@ -6,12 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.LocalCluster;
 import java.io.File;
 import java.io.IOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassModel;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
@@ -42,6 +45,20 @@ class ShadedJarIT {
                     names.stream()
                             .filter(name -> !name.matches(own) || name.endsWith(".so"))
                             .toList());
+        }
+    }
+
+    /** A new version of a library can need a newer Java than the projects of users have. */
+    @Test
+    void java17CanLoadAllItsClasses() throws Exception {
+        try (ZipFile jar = new ZipFile(originOf(RondoTest.class).toFile())) {
+            for (ZipEntry entry : Collections.list(jar.entries())) {
+                if (entry.getName().endsWith(".class")) {
+                    ClassModel type =
+                            ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
+                    assertTrue(type.majorVersion() <= ClassFile.JAVA_17_VERSION, entry.getName());
+                }
+            }
         }
     }
 

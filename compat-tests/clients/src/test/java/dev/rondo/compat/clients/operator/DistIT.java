@@ -7,6 +7,7 @@ import dev.rondo.compat.testkit.ChildProcessBuilder;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
+import dev.rondo.compat.testkit.StartArchive;
 import dev.rondo.compat.testkit.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class DistIT {
                 "rondo: build needs the sources of Rondo. Run it in a clone of the repository.",
                 run(1, folder.resolve("rondo").toString(), "build"));
         // An archive of classes, which the JVM ignores. To make a real one takes longer than this test.
-        Files.createFile(folder.resolve("start-" + Runtime.version().feature() + ".jsa"));
+        Files.createFile(folder.resolve(StartArchive.file().orElseThrow().getFileName()));
 
         int port = RondoNodes.freePort();
         Path data = RondoNodes.newFolder();

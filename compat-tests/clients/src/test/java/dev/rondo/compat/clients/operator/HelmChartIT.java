@@ -7,11 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.introspect.Annotated;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.rondo.compat.testkit.ManualPage;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import dev.rondo.compat.testkit.RondoNodes;
@@ -41,6 +36,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.introspect.Annotated;
+import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import tools.jackson.dataformat.yaml.YAMLMapper;
 
 /** Checks the Helm chart without a Kubernetes cluster. */
 @Tag("helm")
@@ -58,7 +60,10 @@ class HelmChartIT {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();
 
-    private final ObjectMapper yaml = new YAMLMapper().setAnnotationIntrospector(new NoUnknownFields());
+    private final ObjectMapper yaml = YAMLMapper.builder()
+            .annotationIntrospector(new NoUnknownFields())
+            .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+            .build();
 
     @TempDir
     Path folder;
@@ -70,7 +75,7 @@ class HelmChartIT {
         private static final long serialVersionUID = 1L;
 
         @Override
-        public Boolean hasAnySetter(Annotated member) {
+        public Boolean hasAnySetter(MapperConfig<?> config, Annotated member) {
             return false;
         }
     }
@@ -92,10 +97,10 @@ class HelmChartIT {
                 yaml.readerFor(JsonNode.class).<JsonNode>readValues(text).readAll()) {
             Class<? extends HasMetadata> kind = KINDS.stream()
                     .filter(known ->
-                            known.getSimpleName().equals(each.get("kind").asText()))
+                            known.getSimpleName().equals(each.get("kind").asString()))
                     .findAny()
                     .orElseThrow();
-            assertEquals(HasMetadata.getApiVersion(kind), each.get("apiVersion").asText());
+            assertEquals(HasMetadata.getApiVersion(kind), each.get("apiVersion").asString());
             objects.add(yaml.treeToValue(each, kind));
         }
         return objects;

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -90,14 +91,14 @@ class LauncherIT {
     @Test
     void anOldJavaIsRefused() throws Exception {
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
-        Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"11.0.2\" 2019-01-15' >&2\n");
+        Files.writeString(java, "#!/bin/sh\necho 'openjdk version \"21.0.2\" 2024-01-16' >&2\n");
         assertTrue(java.toFile().setExecutable(true));
 
         Result result = rondo(Map.of("JAVA_HOME", folder.toString()), "server");
 
         assertEquals(1, result.exitCode());
         assertEquals(
-                "rondo: " + java + " is Java 11. Rondo needs a JDK, 17 or newer.",
+                "rondo: " + java + " is Java 21. Rondo needs a JDK, 25 or newer.",
                 result.output().strip());
     }
 
@@ -122,22 +123,30 @@ class LauncherIT {
         Path java = Files.createDirectories(folder.resolve("bin")).resolve("java");
         Files.writeString(java, """
                 #!/bin/sh
-                echo 'openjdk version "17.0.1"'
-                for flag; do case $flag in -XX:ArchiveClassesAtExit=*) : >"${flag#*=}"; exec sleep 100 ;; esac; done
+                echo 'openjdk version "25.0.1"'
+                for flag; do case $flag in -XX:AOTCacheOutput=*) : >"${flag#*=}"; exec sleep 100 ;; esac; done
                 """);
         assertTrue(java.toFile().setExecutable(true));
         ChildProcessBuilder builder = new ChildProcessBuilder(launcher.toString(), "server");
         builder.environment().put("JAVA_HOME", folder.toString());
         Process process = builder.start();
-        Path archive = folder.resolve("start-17.jsa." + process.pid());
-        await().until(() -> Files.exists(archive));
+        await().until(() -> archiveFiles().contains("start.jsa." + process.pid()));
         ProcessHandle recording = process.children().findFirst().orElseThrow();
 
         process.destroy();
 
         assertEquals(143, process.waitFor());
         await().until(() -> recording.info().command().isEmpty()); // also if nobody reaps it
-        assertTrue(Files.notExists(archive) && Files.notExists(Path.of(archive + ".tmp")));
+        assertEquals(List.of(), archiveFiles());
+    }
+
+    /** The names lack the checksum. */
+    private List<String> archiveFiles() throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.map(file -> file.getFileName().toString().replaceFirst("-\\d+", ""))
+                    .filter(name -> name.startsWith("start.jsa"))
+                    .toList();
+        }
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.rondo.server.cli.transfer;
 
 import dev.rondo.server.backup.store.Progress;
+import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +13,7 @@ final class ProgressBar implements Progress, AutoCloseable {
     private final String title;
     private final PrintStream out;
 
-    @SuppressWarnings("SystemConsoleNull") // Java 22 to 24 always have a console; a log then gets more lines
-    private final boolean isTerminal = System.console() != null;
+    private final boolean isTerminal = System.console() instanceof Console console && console.isTerminal();
 
     private final long periodNs = TimeUnit.MILLISECONDS.toNanos(isTerminal ? 100 : 10_000);
     private long shownAtNs = System.nanoTime();

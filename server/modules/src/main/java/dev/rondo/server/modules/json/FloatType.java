@@ -1,12 +1,12 @@
 package dev.rondo.server.modules.json;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.resp.Ascii;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.Locale;
+import tools.jackson.core.io.NumberOutput;
 
 /** The binary formats in which Redis keeps arrays of numbers. Rondo only rounds to them. */
 enum FloatType {

@@ -1,8 +1,8 @@
 package dev.rondo.server.modules.json;
 
-import com.fasterxml.jackson.core.io.NumberOutput;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import tools.jackson.core.io.NumberOutput;
 
 /** Pure functions on the values of {@link Kind#NUMBER}. */
 final class JsonNumbers {

@@ -2,11 +2,6 @@ package dev.rondo.server.modules.json;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbReader;
 import java.io.ByteArrayInputStream;
@@ -19,13 +14,20 @@ import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.exc.JacksonIOException;
+import tools.jackson.core.json.JsonFactory;
 
 /** Builds a tree from JSON text, with Jackson's streaming parser. */
 final class JsonReader {
     private static final int MAX_DECODED_AT_ONCE = 16 * 1024;
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES) // a shared table would keep the names of clients
+            .disable(JsonFactory.Feature.CANONICALIZE_PROPERTY_NAMES) // a shared table would keep the names of clients
             .enable(StreamReadFeature.USE_FAST_DOUBLE_PARSER)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
@@ -87,16 +89,16 @@ final class JsonReader {
     }
 
     /** Jackson gets chars, because its own decoder accepts UTF-16 and some invalid UTF-8. */
-    private JsonParser open(byte[] text) throws IOException, MalformedJsonException {
+    private JsonParser open(byte[] text) throws MalformedJsonException {
         if (text.length <= MAX_DECODED_AT_ONCE) {
             CharBuffer chars = JsonStrings.decode(text);
-            return FACTORY.createParser(chars.array(), 0, chars.limit());
+            return FACTORY.createParser(ObjectReadContext.empty(), chars.array(), 0, chars.limit());
         }
         return open(new ByteArrayInputStream(text));
     }
 
-    private JsonParser open(InputStream text) throws IOException {
-        return FACTORY.createParser(new InputStreamReader(text, UTF_8.newDecoder()) {
+    private JsonParser open(InputStream text) {
+        return FACTORY.createParser(ObjectReadContext.empty(), new InputStreamReader(text, UTF_8.newDecoder()) {
             @Override
             public int read(char[] into, int offset, int length) throws IOException {
                 tokenChars += length;
@@ -117,7 +119,9 @@ final class JsonReader {
             }
         } catch (MalformedJsonException e) {
             throw SyntaxErrors.atToken(e.getMessage(), parser);
-        } catch (JsonProcessingException e) {
+        } catch (JacksonIOException e) {
+            throw e.getCause();
+        } catch (JacksonException e) {
             throw SyntaxErrors.of(e, parser, root != null);
         }
         if (root == null) {
@@ -126,12 +130,12 @@ final class JsonReader {
         return root;
     }
 
-    private Object value(JsonParser parser, int levels) throws IOException, MalformedJsonException {
+    private Object value(JsonParser parser, int levels) throws MalformedJsonException {
         tokenChars = 0;
         Object value = switch (parser.currentToken()) {
             case START_OBJECT -> JsonObject.of(items(parser, levels));
             case START_ARRAY -> rounded(items(parser, levels));
-            case FIELD_NAME, VALUE_STRING -> string(parser.getText());
+            case PROPERTY_NAME, VALUE_STRING -> string(parser.getString());
             case VALUE_NUMBER_INT -> integer(parser);
             case VALUE_NUMBER_FLOAT -> JsonNumbers.finite(parser.getDoubleValue());
             case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
@@ -140,7 +144,7 @@ final class JsonReader {
         return budget.built(value);
     }
 
-    private JsonArray items(JsonParser parser, int levels) throws IOException, MalformedJsonException {
+    private JsonArray items(JsonParser parser, int levels) throws MalformedJsonException {
         int below = JsonDocument.descend(levels);
         JsonArray.Builder items = new JsonArray.Builder();
         while (!parser.nextToken().isStructEnd()) {
@@ -170,11 +174,11 @@ final class JsonReader {
         return JsonStrings.escape(text.getBytes(UTF_8), budget);
     }
 
-    private static Number integer(JsonParser parser) throws IOException, MalformedJsonException {
+    private static Number integer(JsonParser parser) throws MalformedJsonException {
         if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
             BigInteger big = parser.getBigIntegerValue();
             return big.signum() > 0 && big.bitLength() == Long.SIZE ? big : JsonNumbers.finite(big.doubleValue());
-        } else if (parser.getLongValue() == 0 && parser.getText().startsWith("-")) {
+        } else if (parser.getLongValue() == 0 && parser.getString().startsWith("-")) {
             return -0.0;
         }
         return parser.getLongValue();

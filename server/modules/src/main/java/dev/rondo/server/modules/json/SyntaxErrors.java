@@ -1,13 +1,13 @@
 package dev.rondo.server.modules.json;
 
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonStreamContext;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.TokenStreamContext;
+import tools.jackson.core.TokenStreamLocation;
 
 /** Puts Jackson's errors into Redis's words. Jackson has no error codes, so this class looks at its messages. */
 final class SyntaxErrors {
@@ -36,10 +36,10 @@ final class SyntaxErrors {
 
     private SyntaxErrors() {}
 
-    static MalformedJsonException of(JsonProcessingException error, JsonParser parser, boolean isAfterRoot) {
+    static MalformedJsonException of(JacksonException error, JsonParser parser, boolean isAfterRoot) {
         String message = error.getOriginalMessage();
         if (!isAfterRoot && message.startsWith("Unexpected end-of-input")) {
-            return atEnd(unfinished(message, parser.getParsingContext()), parser);
+            return atEnd(unfinished(message, parser.streamReadContext()), parser);
         }
         String words = WORDINGS.stream()
                 .filter(each -> each.jackson.matcher(message).find())
@@ -52,7 +52,7 @@ final class SyntaxErrors {
                 0);
     }
 
-    private static String unfinished(String message, JsonStreamContext context) {
+    private static String unfinished(String message, TokenStreamContext context) {
         if (message.contains("close marker")) {
             return context.inArray() ? "a list" : "an object";
         }
@@ -67,7 +67,7 @@ final class SyntaxErrors {
         return at(words, parser.currentTokenLocation(), 0);
     }
 
-    private static MalformedJsonException at(String words, JsonLocation place, int offset) {
+    private static MalformedJsonException at(String words, TokenStreamLocation place, int offset) {
         return new MalformedJsonException(
                 words + " at line " + place.getLineNr() + " column " + (place.getColumnNr() + offset));
     }

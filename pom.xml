@@ -40,6 +40,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <jedis.version>8.0.2</jedis.version>
+    <redis-authx.version>0.2.0</redis-authx.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <async-profiler.version>4.6</async-profiler.version>
     <grpc.version>1.86.0</grpc.version>
@@ -313,6 +314,17 @@
         <groupId>redis.clients</groupId>
         <artifactId>jedis</artifactId>
         <version>${jedis.version}</version>
+      </dependency>
+      <!-- Jedis asks for older versions of these two. -->
+      <dependency>
+        <groupId>redis.clients.authentication</groupId>
+        <artifactId>redis-authx-core</artifactId>
+        <version>${redis-authx.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>${gson.version}</version>
       </dependency>
       <dependency>
         <groupId>io.lettuce</groupId>
@@ -622,7 +634,7 @@
     <profile>
       <id>lint</id>
       <properties>
-        <errorprone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF</errorprone.flags>
+        <errorprone.flags>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -Xep:StringSplitter:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:OperatorPrecedence:OFF -Xep:ArrayRecordComponent:OFF -Xep:EnumOrdinal:OFF -Xep:MixedMutabilityReturnType:OFF</errorprone.flags>
       </properties>
       <build>
         <!-- In the usual folder, Maven would take the classes as up to date, and never analyze their sources. -->

@@ -104,6 +104,7 @@ final class BusSocket extends Socket {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void writeQueue(OutputStream out) throws IOException, InterruptedException {
         while (true) {
             byte[] bytes = queue.poll(2L * factory.silenceMs(), TimeUnit.MILLISECONDS);

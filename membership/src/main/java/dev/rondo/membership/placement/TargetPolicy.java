@@ -190,7 +190,7 @@ final class TargetPolicy {
                 Integer next = target.contains(primary)
                         ? primary
                         : inTurn(target, first).get(0);
-                target.remove(next);
+                target.remove(/* element */ next);
                 target.add(0, next);
             }
         }

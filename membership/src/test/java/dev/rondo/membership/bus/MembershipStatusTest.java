@@ -109,6 +109,10 @@ class MembershipStatusTest {
 
     @Test
     void aNewerTableMadeWithoutThisNodeReplacesIt() {
+        getReplaced();
+    }
+
+    private void getReplaced() {
         beginCheck();
         step(EPOCH);
         answered(SECOND, false, EPOCH + 1);
@@ -133,7 +137,7 @@ class MembershipStatusTest {
 
     @Test
     void aReplacedNodeIsAMemberAgainWhenTheArbiterSaysSo() {
-        aNewerTableMadeWithoutThisNodeReplacesIt();
+        getReplaced();
         nowNs += 2_000 * MS;
         answered(ARBITER, false, EPOCH + 1);
         nowNs += 2_000 * MS;
@@ -146,7 +150,7 @@ class MembershipStatusTest {
 
     @Test
     void aReplacedNodeThatStandsStillAgainIsReplacedStill() {
-        aNewerTableMadeWithoutThisNodeReplacesIt();
+        getReplaced();
         membershipStatus.beginCheck(OTHERS, EPOCH + 1, nowNs);
         assertEquals(MembershipStatus.State.UNCONFIRMED, membershipStatus.state());
         answered(SECOND, false, EPOCH + 1);

@@ -67,6 +67,7 @@ public final class LuaTable {
         return node < 0 ? null : values[node];
     }
 
+    @SuppressWarnings("ReferenceEquality")
     public @Nullable Object get(LuaString key) {
         if (keys.length == 0) {
             return null;

@@ -237,6 +237,7 @@ final class Operations {
 
     // ---- comparisons ----
 
+    @SuppressWarnings("ReferenceEquality")
     static boolean isSame(@Nullable Object left, @Nullable Object right) {
         if (left instanceof Double x) {
             return right instanceof Double y && x.doubleValue() == y.doubleValue();
@@ -244,6 +245,7 @@ final class Operations {
         return left == right || left instanceof LuaString && left.equals(right);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     boolean isEqual(@Nullable Object left, @Nullable Object right) {
         if (left != right) {
             machine.spendFor(left);

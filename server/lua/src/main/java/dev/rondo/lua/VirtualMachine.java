@@ -819,6 +819,7 @@ public final class VirtualMachine {
     // ---- values ----
 
     /** Whether a value counts as true. Only nil and false don't. */
+    @SuppressWarnings("ReferenceEquality")
     public static boolean isTrue(@Nullable Object value) {
         return value != null && value != Boolean.FALSE;
     }

@@ -80,8 +80,7 @@ class BadConnectionsTest {
             }
 
             List<String> lines = log.lines();
-            assertTrue(
-                    lines.size() < ROUNDS / 4, () -> lines.size() + " lines, such as " + lines.get(lines.size() - 1));
+            assertTrue(lines.size() < ROUNDS / 4, () -> lines.size() + " lines, such as " + lines.getLast());
         }
     }
 

@@ -149,7 +149,7 @@ class BorrowedValuesTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("client-"))
-                .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.getId()))
+                .mapToLong(thread -> threads.getThreadAllocatedBytes(thread.threadId()))
                 .sum();
     }
 

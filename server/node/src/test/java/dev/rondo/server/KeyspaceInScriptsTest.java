@@ -11,12 +11,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script that reads the whole keyspace sees one state of it. */
 class KeyspaceInScriptsTest {
-    private static final String SCRIPT = """
-            redis.call(%s)
-            redis.call('PUBLISH', 'read', '')
-            while redis.call('PUBSUB', 'NUMSUB', 'end')[2] == 0 do end
-            return redis.call('DBSIZE')""";
-
     @ParameterizedTest
     @ValueSource(strings = {"single", "replicated", "async", "raft"})
     void noKeyAppearsUntilTheScriptEnds(String form) {
@@ -66,7 +60,12 @@ class KeyspaceInScriptsTest {
         WireClient subscriber = node.connect();
         WireClient script = node.connect();
         subscriber.call("SUBSCRIBE", "read");
-        script.send("EVAL", SCRIPT.formatted(call), "1", "a");
+        String source = """
+            redis.call(%s)
+            redis.call('PUBLISH', 'read', '')
+            while redis.call('PUBSUB', 'NUMSUB', 'end')[2] == 0 do end
+            return redis.call('DBSIZE')""".formatted(call);
+        script.send("EVAL", source, "1", "a");
         subscriber.read();
         Object reply = node.connect().call("SET", "b", "1");
         subscriber.call("SUBSCRIBE", "end");

@@ -102,7 +102,7 @@ final class FailoverBench implements Callable<Integer> {
                 List.of("node", script.toString(), Integer.toString(node.port()), Integer.toString(seconds));
         List<String> lines = Program.output(command, seconds + 60).lines().toList();
         FailoverSetup.require(node, "FLUSHALL");
-        return Double.parseDouble(lines.get(lines.size() - 1));
+        return Double.parseDouble(lines.getLast());
     }
 
     private void printFaults(FailoverSetup setup) {

@@ -57,7 +57,7 @@ final class Report {
     /** Prints a row for each result. The last result is Rondo's, and the rows of the others have its ratios to them. */
     void add(Form form, String load, List<Result> results) {
         table(Stream.concat(Stream.of(form.title()), COLUMNS.stream()).toList());
-        Result rondo = results.get(results.size() - 1);
+        Result rondo = results.getLast();
         row(cells(load, rondo, "", ""));
         for (Result other : results.subList(0, results.size() - 1)) {
             Ratio speed = Ratio.of(rondo, other, Work::perSecond);

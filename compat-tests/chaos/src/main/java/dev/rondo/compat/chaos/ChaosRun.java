@@ -197,7 +197,7 @@ final class ChaosRun {
 
     private void checkAfterFault(ClusterChecks checks, Runnable check) {
         List<Fault> faults = checks.faults().all();
-        Fault fault = faults.get(faults.size() - 1);
+        Fault fault = faults.getLast();
         int before = checks.verdict().violationCount();
         check.run();
         out.printf(

@@ -151,14 +151,17 @@ final class CrashRun implements AutoCloseable {
         return new Thread(
                 () -> {
                     try (connection) {
-                        while (isRewriting) {
+                        if (!isRewriting) {
+                            return;
+                        }
+                        while (true) {
                             if (!connection.command("BGREWRITEAOF").isError()) {
                                 rewrites.incrementAndGet();
                             }
                             LockSupport.parkNanos(
                                     Duration.ofMillis(own.nextInt(MAX_REST_MS)).toNanos());
                         }
-                    } catch (UncheckedIOException ignored) {
+                    } catch (UncheckedIOException _) {
                         // the crash
                     }
                 },

@@ -83,7 +83,7 @@ final class CheckedClient implements AutoCloseable {
             }
             try {
                 List<Reply> replies = exchange(connection, commands);
-                Reply last = replies.get(replies.size() - 1);
+                Reply last = replies.getLast();
                 if (!last.isError() || replies.stream().noneMatch(connections::follow)) {
                     return judge(last, node);
                 }

@@ -50,7 +50,7 @@ final class Checker {
     void check(Function<List<String>, Map<String, List<Reply>>> copies) {
         verdict.checks++;
         List<Fault> faults = history.faults.all();
-        fault = faults.isEmpty() ? null : faults.get(faults.size() - 1);
+        fault = faults.isEmpty() ? null : faults.getLast();
         // These come first, because they know better when a loss was noticed.
         for (Suspicion each = history.suspicions.poll(); each != null; each = history.suspicions.poll()) {
             judge(each);
@@ -261,7 +261,7 @@ final class Checker {
 
     private String nearest(Op op) {
         return history.faults.all().stream()
-                .min(Comparator.comparing(fault -> Math.abs(fault.beginNs() - op.endNs)))
+                .min(Comparator.comparingLong(fault -> Math.abs(fault.beginNs() - op.endNs)))
                 .map(each -> {
                     long afterMs = Math.round((op.endNs - each.beginNs()) / 1e6);
                     return "; " + Math.abs(afterMs) + " ms " + (afterMs < 0 ? "before" : "after") + " the begin of "

@@ -211,8 +211,8 @@ public final class PlainClient implements AutoCloseable {
             plant();
         } else if (dice == 1 && resting.size() > sown / 2) {
             int index = random.nextInt(resting.size());
-            KeyLog log = resting.set(index, resting.get(resting.size() - 1));
-            resting.remove(resting.size() - 1);
+            KeyLog log = resting.set(index, resting.getLast());
+            resting.removeLast();
             deleted.add(log);
             writeRegister(log, true);
         } else {
@@ -237,7 +237,7 @@ public final class PlainClient implements AutoCloseable {
         Request read = readOf(log, answer, fromNs);
         List<Op> missing = log.overwriting(valueOf(reply));
         if (!missing.isEmpty()) {
-            Op last = missing.get(missing.size() - 1);
+            Op last = missing.getLast();
             String words =
                     "GET answered " + reply + outcome(reply.isNil() ? log.lastDeletion() : log.find(reply.asLong()))
                             + " after " + last.number + outcome(last) + " was acknowledged by node " + last.node;

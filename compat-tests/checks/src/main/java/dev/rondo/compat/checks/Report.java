@@ -168,6 +168,7 @@ public record Report(
         return sorted.get(Math.max(0, index));
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would need another library
     private static void line(StringBuilder text, String format, Object... values) {
         text.append(String.format(Locale.ROOT, format, values)).append('\n');
     }

@@ -92,7 +92,7 @@ class ImportIT {
             Files.writeString(log.resolve("temp-appendonly.aof.manifest"), "file appendon"); // left by a crash
             List<String> said =
                     JavaProgram.run(Rondo.class, "import", log.toString(), "--to", "127.0.0.1:" + target.port());
-            assertTrue(said.get(said.size() - 1).startsWith("1 keys"), said::toString);
+            assertTrue(said.getLast().startsWith("1 keys"), said::toString);
             assertEquals(Reply.bulk("12"), target.ask("GET", "a"));
         }
     }

@@ -169,7 +169,7 @@ class JedisIT {
                 subscribers.add(subscriber);
                 Listener listener = new Listener(heard);
                 listeners.add(listener);
-                var unused = threads.submit(() -> subscriber.subscribe(listener, "news"));
+                var _ = threads.submit(() -> subscriber.subscribe(listener, "news"));
                 assertEquals("subscribed news", heard.poll(10, TimeUnit.SECONDS));
             }
             try (Jedis publisher = new Jedis("127.0.0.1", cluster.node(2).port())) {

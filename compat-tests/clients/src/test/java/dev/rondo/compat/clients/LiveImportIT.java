@@ -212,9 +212,7 @@ class LiveImportIT {
                     "127.0.0.1:" + redis.port(),
                     "--to",
                     "127.0.0.1:" + cluster.anyNode().port());
-            assertTrue(
-                    said.get(said.size() - 1).startsWith("2 keys and 0 function libraries were copied"),
-                    said.toString());
+            assertTrue(said.getLast().startsWith("2 keys and 0 function libraries were copied"), said.toString());
             assertEquals(Reply.bulk("2"), cluster.primaryOf("b").ask("GET", "b"));
         }
     }

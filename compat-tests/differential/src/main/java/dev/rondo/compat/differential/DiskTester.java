@@ -80,6 +80,7 @@ public final class DiskTester {
     }
 
     /** Starts a server with a copy of files, and compares its content with that of the model. */
+    @SuppressWarnings("ReferenceEquality")
     private static Optional<Mismatch> loaded(
             int steps, Side model, String subject, Path from, Path files, boolean byRedis) {
         Path folder = copy(from, files);

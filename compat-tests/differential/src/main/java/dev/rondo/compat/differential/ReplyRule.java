@@ -117,6 +117,7 @@ public interface ReplyRule {
     /**
      * Whether two replies are equal, except for texts that {@code same} accepts. Lists are compared element by element.
      */
+    @SuppressWarnings("ReferenceEquality")
     static boolean sameTexts(Reply model, Reply candidate, BiPredicate<String, String> same) {
         if (model.equals(candidate)) {
             return true;

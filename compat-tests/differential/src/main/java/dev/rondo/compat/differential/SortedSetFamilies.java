@@ -225,7 +225,7 @@ final class SortedSetFamilies {
             }
             score.addTo(args, draw);
             if (draw.percent(30)) {
-                args.set(args.size() - 1, "(" + args.get(args.size() - 1));
+                args.set(args.size() - 1, "(" + args.getLast());
             }
         };
     }
@@ -238,7 +238,7 @@ final class SortedSetFamilies {
                 return;
             }
             member.addTo(args, draw);
-            args.set(args.size() - 1, draw.oneOf("[", "(") + args.get(args.size() - 1));
+            args.set(args.size() - 1, draw.oneOf("[", "(") + args.getLast());
         };
     }
 

@@ -23,6 +23,10 @@ class ConfigIT {
 
     @Test
     void everyDirectiveOfRedisHasItsValue() {
+        assertSameValues();
+    }
+
+    private static void assertSameValues() {
         Map<String, String> expected = byName(SERVERS.model().command("CONFIG", "GET", "*"));
         List.of("port", "dir").forEach(expected::remove);
         List<String> command = new ArrayList<>(List.of("CONFIG", "GET"));
@@ -110,7 +114,7 @@ class ConfigIT {
             String[] command = ("CONFIG|SET|" + wish).split("\\|", -1);
             assertEquals(SERVERS.model().command(command), SERVERS.candidate().command(command), wish);
         }
-        everyDirectiveOfRedisHasItsValue();
+        assertSameValues();
     }
 
     @Test

@@ -190,7 +190,9 @@ final class FaultInjector {
     }
 
     private void letLast() {
-        simulation.sleep(Duration.ofMillis(Math.max(drawMs(SHORTEST_MS, LONGEST_MS), drawMs(SHORTEST_MS, LONGEST_MS))));
+        long firstMs = drawMs(SHORTEST_MS, LONGEST_MS);
+        long secondMs = drawMs(SHORTEST_MS, LONGEST_MS);
+        simulation.sleep(Duration.ofMillis(Math.max(firstMs, secondMs)));
     }
 
     private Fault begin(FaultKind kind, List<Machine> victims, long amountMs) {

@@ -51,6 +51,6 @@ final class RedisBenchmarkOutput {
         if (!outputOfTest.contains("multi-thread: yes") || inProgress.isEmpty()) {
             return inSummary;
         }
-        return Math.max(inSummary, Double.parseDouble(inProgress.get(inProgress.size() - 1)));
+        return Math.max(inSummary, Double.parseDouble(inProgress.getLast()));
     }
 }

@@ -110,6 +110,7 @@ public final class HashRing {
     }
 
     /** The runs of slots with equal owners. */
+    @SuppressWarnings("ReferenceEquality")
     private static SlotRuns runsOf(int[] primary, int[][] replicas) {
         SlotRuns runs = new SlotRuns();
         for (int slot = 1; slot < SlotTable.SLOTS; slot++) {

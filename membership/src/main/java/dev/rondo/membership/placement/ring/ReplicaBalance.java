@@ -172,6 +172,7 @@ final class ReplicaBalance {
         return limit + Math.max(1, limit / 8);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void add(int slot, int member) {
         int[] old = chosen[slot];
         if (old != lastOld || lastGrown[old.length] != member) {

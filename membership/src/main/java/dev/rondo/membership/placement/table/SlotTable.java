@@ -103,6 +103,7 @@ public final class SlotTable {
         this.ranges = computeRanges(owners, runs);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static List<Range> computeRanges(List<Member>[] owners, SlotRuns runs) {
         List<Range> ranges = new ArrayList<>();
         int first = 0;
@@ -224,6 +225,7 @@ public final class SlotTable {
     }
 
     /** Whether owners and target differ: a full sync is under way, or the primary must hand over. */
+    @SuppressWarnings("ReferenceEquality")
     public boolean isMoving(int slot) {
         return owners[slot] != target[slot];
     }
@@ -488,6 +490,7 @@ public final class SlotTable {
             return this;
         }
 
+        @SuppressWarnings("ReferenceEquality")
         private List<Member> intern(List<NodeId> ids) {
             if (ids != lastIds) { // adjacent slots often share a list
                 lastMembers = membersOf(ids);
@@ -515,6 +518,7 @@ public final class SlotTable {
         }
 
         /** The finished table; the builder must not be used afterwards. */
+        @SuppressWarnings("ReferenceEquality")
         public SlotTable build() {
             SlotRuns runs = new SlotRuns();
             for (int first = pieces.end(0); first < SLOTS; first = pieces.end(first)) {

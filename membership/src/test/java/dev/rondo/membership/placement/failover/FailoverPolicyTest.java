@@ -88,7 +88,7 @@ class FailoverPolicyTest {
     }
 
     private void setTermOfLastReport(long term) {
-        SlotReport last = reports.remove(reports.size() - 1);
+        SlotReport last = reports.removeLast();
         reports.add(new SlotReport(
                 last.member(),
                 last.epoch(),

@@ -99,9 +99,7 @@ class SlotTableTest {
         bytes[Math.floorMod(at, bytes.length)] = value;
         try {
             SlotTable table = parse(bytes);
-            assertEquals(
-                    SlotTable.SLOTS,
-                    table.ranges().get(table.ranges().size() - 1).last() + 1);
+            assertEquals(SlotTable.SLOTS, table.ranges().getLast().last() + 1);
         } catch (IOException e) {
             assertNotEquals("", e.toString());
         }

@@ -59,7 +59,7 @@ public final class Demo {
 
         /** Adds a range. Ranges must be added in ascending order. */
         void add(long first, long last, String replica) {
-            long[] previous = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+            long[] previous = ranges.isEmpty() ? null : ranges.getLast();
             if (previous != null && previous[1] + 1 == first) {
                 previous[1] = last;
             } else {

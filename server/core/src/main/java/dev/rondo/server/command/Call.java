@@ -231,6 +231,7 @@ public final class Call extends Invocation {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void commit(Effects ofSlot, long atMs) {
         CommandGroup running = group();
         if (running != null && ofSlot.slot().slotReservation() != running) {

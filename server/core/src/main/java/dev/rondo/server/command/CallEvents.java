@@ -55,6 +55,7 @@ public final class CallEvents {
     }
 
     /** Publishes that an entry has replaced a value of the type {@code former}; nothing if that is null. */
+    @SuppressWarnings("ReferenceEquality")
     public void overwritten(Slot home, Entry entry, @Nullable DataType<?> former) {
         if (former != null) {
             publish(EventClass.OVERWRITTEN, "overwritten", home, entry);

@@ -402,6 +402,7 @@ public final class CallKeys {
         hash = itsHash;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private int hashOf(byte[] key) {
         return key == hashedKey ? hash : HashTable.hash(key);
     }

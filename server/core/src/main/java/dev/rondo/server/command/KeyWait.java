@@ -68,6 +68,7 @@ public record KeyWait(
         default Taker from(DataType<?> type) {
             return new Taker() {
                 @Override
+                @SuppressWarnings("ReferenceEquality")
                 public boolean isReady(@Nullable Entry entry) {
                     return entry != null && entry.type() == type;
                 }

@@ -179,6 +179,7 @@ public final class ServedSlots {
      *
      * @throws SlotParkedException if the slot is parked, or if another script keeps it
      */
+    @SuppressWarnings("ReferenceEquality")
     public void checkVacant(Slot each) {
         SlotReservation slotReservation = each.slotReservation();
         if (each.role() == Slot.Role.PARKED || slotReservation != null && slotReservation != call.group()) {

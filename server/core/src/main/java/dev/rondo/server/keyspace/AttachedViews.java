@@ -11,6 +11,7 @@ record AttachedViews(CopyOnWriteView[] all) {
         return new AttachedViews(Stream.concat(Stream.of(all), Stream.of(view)).toArray(CopyOnWriteView[]::new));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     AttachedViews without(CopyOnWriteView view) {
         CopyOnWriteView[] rest = Stream.of(all).filter(each -> each != view).toArray(CopyOnWriteView[]::new);
         return rest.length == 0 ? NONE : new AttachedViews(rest);

@@ -138,6 +138,7 @@ public final class Prefetcher {
      *
      * @return the argument for {@link #slotAt} and {@link #hashAt}, or {@link #NOWHERE}
      */
+    @SuppressWarnings("ReferenceEquality")
     public int placeOf(byte[] key) {
         for (int place = next; place < size; place++) {
             if (keys[place] == key) {

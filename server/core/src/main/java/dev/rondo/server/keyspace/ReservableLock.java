@@ -94,6 +94,7 @@ public abstract sealed class ReservableLock permits Slot {
     }
 
     /** Ends the reservation by a script, unless the slot was taken from it. Then makes the change that has waited. */
+    @SuppressWarnings("ReferenceEquality")
     public void release(SlotReservation leaving) {
         assert isLockedByMe();
         if (slotReservation != leaving) {

@@ -103,6 +103,7 @@ public final class Slot extends ReservableLock {
 
     /** Maps of slots have the same order in each run, so that a simulation can be repeated. */
     @Override
+    @SuppressWarnings("EqualsHashCode") // each object equals only itself
     public int hashCode() {
         return database * KeySlot.SLOTS + index;
     }
@@ -396,6 +397,7 @@ public final class Slot extends ReservableLock {
     }
 
     /** Replaces the value and keeps the expiry. */
+    @SuppressWarnings("ReferenceEquality")
     public void setValue(Entry entry, Object value) {
         keepInViews(entry);
         if (entry.overwrite(value)) {

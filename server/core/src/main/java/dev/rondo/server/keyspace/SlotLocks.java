@@ -104,6 +104,7 @@ public final class SlotLocks {
      * The slots of this set that {@code script} occupies. Another script may occupy the others. Must be called with all
      * slots locked.
      */
+    @SuppressWarnings("ReferenceEquality")
     public List<Slot> occupiedBy(SlotReservation script) {
         for (int i = 0; i < slots.size(); i++) {
             if (slots.get(i).slotReservation() != script) {

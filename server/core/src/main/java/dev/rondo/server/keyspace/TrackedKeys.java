@@ -46,6 +46,7 @@ final class TrackedKeys {
             super(key, hash);
         }
 
+        @SuppressWarnings("ReferenceEquality")
         boolean add(KeyTracker tracker) {
             if (many != null) {
                 return many.add(tracker);

@@ -81,13 +81,11 @@ class GlobTest {
             return false;
         }
         char c = text.charAt(t);
-        switch (pattern.charAt(p)) {
-            case '?' -> {
-                return matches(pattern, p + 1, text, t + 1);
-            }
+        return switch (pattern.charAt(p)) {
+            case '?' -> matches(pattern, p + 1, text, t + 1);
             case '\\' -> {
                 int literal = Math.min(p + 1, pattern.length() - 1);
-                return pattern.charAt(literal) == c && matches(pattern, literal + 1, text, t + 1);
+                yield pattern.charAt(literal) == c && matches(pattern, literal + 1, text, t + 1);
             }
             case '[' -> {
                 int at = p + 1;
@@ -108,12 +106,10 @@ class GlobTest {
                         at++;
                     }
                 }
-                return found != negated && matches(pattern, Math.min(at + 1, pattern.length()), text, t + 1);
+                yield found != negated && matches(pattern, Math.min(at + 1, pattern.length()), text, t + 1);
             }
-            default -> {
-                return pattern.charAt(p) == c && matches(pattern, p + 1, text, t + 1);
-            }
-        }
+            default -> pattern.charAt(p) == c && matches(pattern, p + 1, text, t + 1);
+        };
     }
 
     @Test

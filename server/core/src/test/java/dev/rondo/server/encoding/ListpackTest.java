@@ -24,21 +24,15 @@ class ListpackTest {
 
     /** Strings and integers on both sides of every bound of the encoding. */
     private static String element(Random random) {
-        switch (random.nextInt(8)) {
-            case 0 -> {
-                return "x".repeat(LENGTHS[random.nextInt(LENGTHS.length)]);
-            }
-            case 1 -> {
-                return "0" + random.nextInt(100);
-            }
-            case 2, 3 -> {
-                return "s" + random.nextInt(20);
-            }
+        return switch (random.nextInt(8)) {
+            case 0 -> "x".repeat(LENGTHS[random.nextInt(LENGTHS.length)]);
+            case 1 -> "0" + random.nextInt(100);
+            case 2, 3 -> "s" + random.nextInt(20);
             default -> {
                 long power = 1L << BITS[random.nextInt(BITS.length)];
-                return Long.toString((random.nextBoolean() ? power : -power) + random.nextInt(5) - 2);
+                yield Long.toString((random.nextBoolean() ? power : -power) + random.nextInt(5) - 2);
             }
-        }
+        };
     }
 
     @Property

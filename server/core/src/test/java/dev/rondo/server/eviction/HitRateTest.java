@@ -97,7 +97,7 @@ class HitRateTest {
 
         @Override
         public boolean test(int key) {
-            if (uses.merge(key, 0, (count, unused) -> Math.min(3, count + 1)) > 0) {
+            if (uses.merge(key, 0, (count, _) -> Math.min(3, count + 1)) > 0) {
                 return true;
             }
             (ghosts.contains(key) ? main : small).add(key);

@@ -148,7 +148,7 @@ class ReplyWriterTest {
             int kind = random.nextInt(7);
             byte[] bytes = new byte[ReplyWriter.LARGE_BYTES + random.nextInt(3) - 1];
             Arrays.fill(bytes, (byte) ('a' + i));
-            int mark = marks.isEmpty() ? 0 : marks.remove(random.nextInt(marks.size()));
+            int mark = marks.isEmpty() ? 0 : marks.remove(/* index */ random.nextInt(marks.size()));
             for (ReplyWriter each : List.of(referring, copying)) {
                 switch (kind) {
                     case 0, 1 -> each.bulk(bytes);

@@ -55,8 +55,8 @@ final class Owner implements Mover {
     /** Checks and frees random records. */
     void shrinkTo(long mostBytes) {
         while (bytes > Math.max(0, mostBytes)) {
-            Expected record = all.set(random.nextInt(all.size()), all.get(all.size() - 1));
-            all.remove(all.size() - 1);
+            Expected record = all.set(random.nextInt(all.size()), all.getLast());
+            all.removeLast();
             int offset = Slabs.offset(record.handle);
             if (slabs.owner(record.handle) != number
                     || !Arrays.equals(

@@ -127,6 +127,7 @@ public final class RequestState {
     }
 
     /** Called when that thread has finished its work on the request. Does not affect a later request. */
+    @SuppressWarnings("ReferenceEquality")
     public void leavesScriptThread(Object request) {
         if (onScriptThread == request) {
             onScriptThread = null;

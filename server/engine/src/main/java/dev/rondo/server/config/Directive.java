@@ -193,6 +193,7 @@ public final class Directive<T> {
 
     /** Does not depend on an address, so that maps of directives behave alike in every run. */
     @Override
+    @SuppressWarnings("EqualsHashCode") // each object equals only itself
     public int hashCode() {
         return name().hashCode();
     }

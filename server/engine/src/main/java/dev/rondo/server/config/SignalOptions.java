@@ -11,7 +11,7 @@ public record SignalOptions(List<String> words) {
     private static final ValueParser<String> WORDS = ValueParsers.choices("default", "save", "nosave", "now", "force");
 
     static final ValueParser<SignalOptions> PARSER = new ValueParser<>() {
-        /** Valkey's "failover" and "safe" ask that no slot is left behind. A node hands over its slots anyway. */
+        // Valkey's "failover" and "safe" ask that no slot is left behind. A node hands over its slots anyway.
         @Override
         public SignalOptions parse(String text, SignalOptions present) throws ConfigException {
             String ofRedis = text.replaceAll("(?i)\\b(failover|safe)\\b", "default");

@@ -243,6 +243,7 @@ final class Execution {
      * Remembers what a client with client-side caching has read, to notify it of changes. Skips the commands that run
      * scripts, because each command in a script is remembered by itself.
      */
+    @SuppressWarnings("ReferenceEquality")
     private void remember(CommandSpec spec) {
         Client client = Client.orNull(call);
         Tracking tracking = client == null ? Tracking.NONE : client.tracking();

@@ -19,6 +19,7 @@ final class ReservedSlots {
     }
 
     /** Occupies a locked slot for the script. Returns false if the slot was taken from the script before. */
+    @SuppressWarnings("ReferenceEquality")
     boolean keep(Slot slot) {
         if (slot.slotReservation() == script) {
             return true;
@@ -49,6 +50,7 @@ final class ReservedSlots {
      * <p>They were taken from the script when this node stopped serving them. A replica is only taken because it
      * changes: what the script has read there was valid.
      */
+    @SuppressWarnings("ReferenceEquality")
     List<Slot> lost() {
         return present().size() == all.count()
                 ? List.of()

@@ -250,6 +250,7 @@ public final class FunctionLibraries {
     }
 
     /** Replaces all known libraries and announces the changes. */
+    @SuppressWarnings("ReferenceEquality")
     private void setAll(Map<String, FunctionLibrary> libraries) {
         List<LibraryAnnouncement> changes = new ArrayList<>();
         for (String name : List.copyOf(known.keySet())) {

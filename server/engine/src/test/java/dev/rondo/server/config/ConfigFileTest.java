@@ -49,7 +49,7 @@ class ConfigFileTest {
         again.rewrite();
         assertEquals(
                 1, lines().stream().filter(line -> line.startsWith("# Gen")).count());
-        assertEquals("maxclients 77", lines().get(lines().size() - 1));
+        assertEquals("maxclients 77", lines().getLast());
     }
 
     @Test

@@ -63,6 +63,7 @@ final class BootConnectionDetails {
     }
 
     /** An object whose methods return the answers with their names. Its other methods keep their defaults. */
+    @SuppressWarnings("ReferenceEquality")
     private static Object implement(Class<?> type, Map<String, ? extends @Nullable Object> answers) {
         InvocationHandler handler = (proxy, method, arguments) -> switch (method.getName()) {
             case "equals" -> proxy == arguments[0];

@@ -152,6 +152,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /** The number of the connection's event loop, from 0. */
+    @SuppressWarnings("ReferenceEquality")
     public int loopIndex() {
         int index = 0;
         for (EventExecutor each : eventLoop().parent()) {
@@ -234,6 +235,7 @@ public final class Connection extends ChannelInboundHandlerAdapter {
      * Runs an action as soon as the replies so far no longer wait, and every request that was received until then is
      * answered. Any further request can be the client's reaction to these replies. Replaces an earlier action.
      */
+    @SuppressWarnings("ReferenceEquality")
     public void atEndOfPipeline(Runnable action) {
         if (atEndOfPipeline == action && holdsOfPipeline == UNTIL_SENT) {
             return; // the same batch has asked before

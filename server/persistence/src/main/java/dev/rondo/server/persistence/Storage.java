@@ -69,7 +69,7 @@ public final class Storage implements StorageState {
         private final long startedAtMs;
         private final long startNs = runtime.nanoTime();
 
-        Load(SnapshotLoader loader, CountedInput input, long totalBytes, long startedAtMs) {
+        private Load(SnapshotLoader loader, CountedInput input, long totalBytes, long startedAtMs) {
             this.loader = loader;
             this.input = input;
             this.totalBytes = totalBytes;

@@ -57,6 +57,7 @@ final class AllNodesRequest {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private byte[] merge(ReplyAggregator aggregator, List<Member> asked, List<byte[]> replies) {
         if (replies.get(0) == ForwardedRequest.GONE) {
             return LEFT;

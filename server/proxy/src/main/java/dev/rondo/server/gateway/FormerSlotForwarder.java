@@ -107,6 +107,7 @@ final class FormerSlotForwarder implements FormerSlotInterceptor {
 
     /** Tools such as {@code redis-cli --bigkeys} ask a node about the keys that it has named, and follow no MOVED. */
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean interceptsRead(Client client, CommandSpec spec, byte[][] arguments) {
         boolean isPlainRead = spec.is(Flag.READONLY) && Route.of(spec) == Route.BY_KEYS;
         if (!topology.hasFormerSlots() || !isPlainRead || !mayForward(client)) {

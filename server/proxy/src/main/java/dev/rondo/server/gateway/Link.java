@@ -134,6 +134,7 @@ final class Link implements Upstream.Events {
      * Names the client for which the next requests are sent. The header ends all watches of the link, so a link of one
      * client gets it only once.
      */
+    @SuppressWarnings("ReferenceEquality")
     void actFor(Client client, byte[] header) {
         if (origin == null || isShared && origin != header) {
             origin = header;

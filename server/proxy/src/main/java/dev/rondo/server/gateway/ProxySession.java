@@ -115,6 +115,7 @@ final class ProxySession {
     }
 
     /** Whether this is the {@linkplain #prepared(byte[][]) noted} request. Forgets the note. */
+    @SuppressWarnings("ReferenceEquality")
     boolean takePrepared(byte[][] request) {
         boolean isPrepared = prepared == request;
         prepared = null;

@@ -46,6 +46,7 @@ final class ScanRequest {
         session.submit(new ForwardedRequest(session, next, slot, true, this::take).exclusive());
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void take(byte[] reply) {
         if (reply == ForwardedRequest.GONE || EncodedReplies.isError(reply)) {
             onReply.accept(reply);

@@ -119,6 +119,7 @@ final class WaitingClients {
     }
 
     /** Returns the link to another node that is the primary, or null. Begins to open it if it is missing. */
+    @SuppressWarnings("ReferenceEquality")
     private @Nullable RelayLink linkOf(Epoch epoch) {
         Member primary = epoch.primary;
         if (primary == null || epoch.isOwn() || !epoch.mayRelay() || !router.hears(primary.id())) {

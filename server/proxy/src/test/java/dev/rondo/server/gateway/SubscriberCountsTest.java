@@ -128,7 +128,7 @@ class SubscriberCountsTest {
             case 3 -> node.seesPeer = random.nextInt(8) > 0;
             case 4 -> network.remove(0);
             case 5 -> network.get(random.nextInt(network.size())).run();
-            default -> network.remove(network.size() - 1).run();
+            default -> network.removeLast().run();
         }
     }
 

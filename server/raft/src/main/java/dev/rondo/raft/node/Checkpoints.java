@@ -100,6 +100,7 @@ final class Checkpoints {
         waiting = undecided;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isObsolete(Checkpoint checkpoint) {
         boolean isReplaced = checkpoint.source() != applier.source()
                 && invariants.contains(NodeInvariant.ABANDON_CHECKPOINTS_OF_REPLACED_STATES);

@@ -349,6 +349,7 @@ final class GroupDriver {
     }
 
     /** Lets the machine serve if this node leads and has the whole state. */
+    @SuppressWarnings("ReferenceEquality")
     private void announce() {
         boolean isReady = group.role() == RaftGroup.Role.LEADER
                 && !group.isHandingOver()

@@ -205,7 +205,7 @@ final class SimulatedMember {
         List<Output> finished = List.copyOf(synced);
         synced.clear();
         finished.forEach(output -> output.sendWhenStored().forEach(setting.network));
-        group().stored(finished.get(finished.size() - 1));
+        group().stored(finished.getLast());
         step();
         return true;
     }

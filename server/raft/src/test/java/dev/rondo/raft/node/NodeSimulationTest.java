@@ -132,7 +132,7 @@ class NodeSimulationTest {
         }
         String second = "passed";
         try {
-            T unused = play.apply(true);
+            var _ = play.apply(true);
         } catch (AssertionError traced) {
             if (rootOf(traced).toString().equals(rootOf(first).toString())) {
                 throw traced;

@@ -98,7 +98,7 @@ final class Groups {
         states.add(before);
         for (GroupStore.Change record : records) {
             int group = record.group();
-            Map<Integer, StoredState> last = states.get(states.size() - 1);
+            Map<Integer, StoredState> last = states.getLast();
             StoredState state = last.getOrDefault(group, StoredState.ofNewcomer());
             if (record instanceof GroupStore.Step step) {
                 for (StoredState each : during(state, step.output())) {
@@ -129,7 +129,7 @@ final class Groups {
                         ? new StoredState(hardState, before.snapshot(), before.entries())
                         : new StoredState(hardState, output.restore(), List.of()));
         for (Entry entry : output.entries()) {
-            StoredState last = states.get(states.size() - 1);
+            StoredState last = states.getLast();
             if (entry.index() <= last.snapshot().index()) {
                 continue;
             }

@@ -103,6 +103,7 @@ class PacketCodecTest {
     }
 
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void aPacketRefersToLargeCommandsAndCopiesSmallOnes() throws IOException {
         byte[] block = new byte[10_000];
         new Random(1).nextBytes(block);
@@ -125,6 +126,7 @@ class PacketCodecTest {
 
     /** A small command would keep the whole packet in memory. */
     @Test
+    @SuppressWarnings("ReferenceEquality")
     void aReceivedCommandRefersToItsPacketOnlyIfItIsMostOfIt() throws IOException {
         List<Entry> entries = List.of(Groups.entry(1, 3, new byte[2000]), Groups.entry(2, 3, new byte[4000]));
         byte[] packet = encode(inGroups(List.of(new Message.AppendRequest(A, B, 3, new Position(0, 0), entries, 0))));

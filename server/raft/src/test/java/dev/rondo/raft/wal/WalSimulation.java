@@ -77,7 +77,7 @@ final class WalSimulation {
     }
 
     private static <T> T last(List<T> list) {
-        return list.get(list.size() - 1);
+        return list.getLast();
     }
 
     /** Starts the node until that succeeds. Not each crash is a power failure. */
@@ -123,7 +123,8 @@ final class WalSimulation {
         Map<Integer, StoredState> groups = written;
         List<GroupStore.Change> records = new ArrayList<>();
         for (int i = random.nextInt(4); i >= 0; i--) {
-            int group = Math.min(random.nextInt(GROUPS), random.nextInt(GROUPS)); // some are written more often
+            int highest = random.nextInt(GROUPS);
+            int group = Math.min(highest, random.nextInt(GROUPS)); // some are written more often
             StoredState state = groups.get(group);
             GroupStore.Change record = state == null ? first(group) : next(group, state);
             records.add(record);

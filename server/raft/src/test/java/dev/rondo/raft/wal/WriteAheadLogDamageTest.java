@@ -51,14 +51,14 @@ class WriteAheadLogDamageTest {
             }
             log.write(records);
             List<Map<Integer, StoredState>> during = Groups.during(groups, records);
-            groups = during.get(during.size() - 1);
+            groups = during.getLast();
             older = states.size();
             during.forEach(each -> states.add(Groups.text(each)));
         }
     }
 
     private String whole() {
-        return states.get(states.size() - 1);
+        return states.getLast();
     }
 
     private static String read(SimulatedFolder damaged) {
@@ -110,7 +110,7 @@ class WriteAheadLogDamageTest {
     @Test
     void aCutFileLosesTheLastWritesOrIsRefused() {
         List<String> names = folder.names();
-        String newest = names.get(names.size() - 1);
+        String newest = names.getLast();
         for (String name : names) {
             for (int size = 0; size < folder.sizeBytes(name); size++) {
                 SimulatedFolder damaged = folder.copy();

@@ -71,7 +71,7 @@ class WriteAheadLogTest {
 
     private static String expected(List<GroupStore.Change> records) {
         List<Map<Integer, StoredState>> states = Groups.during(Map.of(), records);
-        return Groups.text(states.get(states.size() - 1));
+        return Groups.text(states.getLast());
     }
 
     @Test
@@ -293,7 +293,7 @@ class WriteAheadLogTest {
         WriteAheadLog log = open();
         log.write(List.of(founded(1)));
         log.write(List.of(entry(1, 1, "new")));
-        folder.leaveRemains(folder.names().get(folder.names().size() - 1), deleted);
+        folder.leaveRemains(folder.names().getLast(), deleted);
         assertEquals(expected(List.of(founded(1), entry(1, 1, "new"))), Groups.text(reopen()));
     }
 

@@ -60,12 +60,12 @@ class EntryTest {
             if (value instanceof ListValue list) {
                 changeList(list, element, removes, random);
             } else if (value instanceof SetValue set) {
-                boolean unused = removes ? set.remove(element) : set.add(element, LIMITS);
+                var _ = removes ? set.remove(element) : set.add(element, LIMITS);
             } else if (value instanceof SortedSetValue set) {
                 double score = random.nextBoolean() ? (double) wide : random.nextGaussian();
-                boolean unused = removes ? set.remove(element) : set.put(element, score, LIMITS);
+                var _ = removes ? set.remove(element) : set.put(element, score, LIMITS);
             } else if (value instanceof HashValue hash) {
-                boolean unused = removes ? hash.remove(element) : hash.put(element, bytes(random, 40), LIMITS);
+                var _ = removes ? hash.remove(element) : hash.put(element, bytes(random, 40), LIMITS);
             }
         }
 

@@ -109,6 +109,7 @@ final class DataCommands {
         return reply.toByteArray();
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private static int indexOf(byte[] key, byte[][] arguments) {
         int index = 0;
         while (arguments[index] != key) {

@@ -304,7 +304,7 @@ public final class ChaosCluster implements ClusterUnderTest, AutoCloseable {
 
     private void setMember(int place, boolean member) {
         List<Integer> next = new ArrayList<>(members);
-        next.remove((Integer) place);
+        next.removeIf(each -> each == place);
         if (member) {
             next.add(place);
         }

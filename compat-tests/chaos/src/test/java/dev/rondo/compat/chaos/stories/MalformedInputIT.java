@@ -62,7 +62,7 @@ class MalformedInputIT {
         for (String frame : REFUSED) {
             List<String> expected = answersUntilClosed(SERVERS.redis(), frame);
 
-            assertEquals("closed", expected.get(expected.size() - 1), "the model closes after " + shown(frame));
+            assertEquals("closed", expected.getLast(), "the model closes after " + shown(frame));
             assertEquals(expected, answersUntilClosed(SERVERS.rondo(), frame), shown(frame));
         }
     }

@@ -132,7 +132,7 @@ public final class Faults {
 
     /** Names the last fault, for a report. */
     public String last() {
-        return all.isEmpty() ? NONE : all.get(all.size() - 1).toString();
+        return all.isEmpty() ? NONE : all.getLast().toString();
     }
 
     /** Names the kinds of the unrepaired faults, for a report. */

@@ -51,7 +51,7 @@ record Contradiction(List<Step> steps, boolean isProven, List<Step> sources) {
 
     /** Returns the steps that can have to do with the failure of the last one. */
     private static List<Step> candidates(List<Step> steps) {
-        Step failed = steps.get(steps.size() - 1);
+        Step failed = steps.getLast();
         Predicate<Step> isBefore =
                 each -> each.operation().returnNs() < failed.operation().callNs();
         Set<Step> found = new LinkedHashSet<>(last(steps, each -> true));

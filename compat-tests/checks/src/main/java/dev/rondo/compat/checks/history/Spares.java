@@ -13,7 +13,7 @@ record Spares(Step step, List<Integer> numbers) {
 
     /** Whether the configuration has not taken all of them. Some may not have been called yet. */
     boolean isAnyLeft(Configuration configuration) {
-        return !configuration.hasTaken(numbers.get(numbers.size() - 1));
+        return !configuration.hasTaken(numbers.getLast());
     }
 
     /** Returns the first one that the configuration has not taken, or {@link #NONE} if it was not yet called. */

@@ -71,7 +71,7 @@ final class Versions {
 
     /** Adds a transaction that has happened, and that appended a token that no read shows. */
     void addUnseen(int transaction) {
-        if (unseenWriters.isEmpty() || unseenWriters.get(unseenWriters.size() - 1) != transaction) {
+        if (unseenWriters.isEmpty() || unseenWriters.getLast() != transaction) {
             unseenWriters.add(transaction);
         }
     }

@@ -37,7 +37,7 @@ record ListRound(String source, List<Exchange> exchanges) implements Round {
 
     @Override
     public @Nullable Flaw judge(List<Exchange> outcome) {
-        List<Reply> lists = outcome.get(outcome.size() - 1).result().asList();
+        List<Reply> lists = outcome.getLast().result().asList();
         List<String> target = lists.get(1).asTexts();
         List<String> found = new ArrayList<>(lists.get(0).asTexts());
         found.addAll(target);

@@ -32,7 +32,7 @@ record ListingRound(NewKeys created, List<Exchange> listing) implements Round {
     }
 
     private boolean isComplete() {
-        Exchange last = listing.get(listing.size() - 1);
+        Exchange last = listing.getLast();
         return last.isAcknowledged() && (last.is("KEYS") || cursorOf(last).equals("0"));
     }
 

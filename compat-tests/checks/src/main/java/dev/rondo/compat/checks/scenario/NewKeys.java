@@ -37,7 +37,7 @@ record NewKeys(List<Exchange> exchanges) {
     }
 
     private List<String> keys(Predicate<Exchange> outcome) {
-        Exchange last = exchanges.get(exchanges.size() - 1);
+        Exchange last = exchanges.getLast();
         return exchanges.stream()
                 .filter(each -> each.is("SET") && outcome.test(last.is("EXEC") ? last : each))
                 .map(each -> each.word(1))

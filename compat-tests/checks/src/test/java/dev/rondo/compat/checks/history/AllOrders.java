@@ -36,22 +36,23 @@ final class AllOrders {
     /** Returns the state after an operation, or null if its reply would be another one. */
     private static @Nullable List<Long> after(Operation operation, List<Long> state) {
         boolean isAny = !operation.isAnswered();
-        if (operation.action() instanceof Action.Write write) {
-            return List.of(write.value());
-        } else if (operation.action() instanceof Action.Read read) {
-            return isAny || state.get(0) == read.value() ? state : null;
-        } else if (operation.action() instanceof Action.Delete delete) {
-            return isAny || delete.existed() == (state.get(0) != Action.MISSING) ? List.of(Action.MISSING) : null;
-        } else if (operation.action() instanceof Action.CompareAndSet action) {
-            boolean succeeds = state.get(0) == action.expected();
-            return !isAny && succeeds != action.succeeded() ? null : succeeds ? List.of(action.value()) : state;
-        } else if (operation.action() instanceof Action.Append append) {
-            List<Long> longer = new ArrayList<>(state);
-            longer.add(append.token());
-            return isAny || append.length() == longer.size() ? List.copyOf(longer) : null;
-        } else if (operation.action() instanceof Action.ReadList read) {
-            return isAny || LongStream.of(read.tokens()).boxed().toList().equals(state) ? state : null;
-        }
-        throw new IllegalArgumentException(operation.toString());
+        return switch (operation.action()) {
+            case Action.Write write -> List.of(write.value());
+            case Action.Read read -> isAny || state.get(0) == read.value() ? state : null;
+            case Action.Delete delete ->
+                isAny || delete.existed() == (state.get(0) != Action.MISSING) ? List.of(Action.MISSING) : null;
+            case Action.CompareAndSet action -> {
+                boolean succeeds = state.get(0) == action.expected();
+                yield !isAny && succeeds != action.succeeded() ? null : succeeds ? List.of(action.value()) : state;
+            }
+            case Action.Append append -> {
+                List<Long> longer = new ArrayList<>(state);
+                longer.add(append.token());
+                yield isAny || append.length() == longer.size() ? List.copyOf(longer) : null;
+            }
+            case Action.ReadList read ->
+                isAny || LongStream.of(read.tokens()).boxed().toList().equals(state) ? state : null;
+            default -> throw new IllegalArgumentException(operation.toString());
+        };
     }
 }

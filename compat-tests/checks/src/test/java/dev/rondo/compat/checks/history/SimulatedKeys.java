@@ -165,30 +165,33 @@ final class SimulatedKeys {
 
     /** Carries out a request, and returns it with its reply. */
     private Action apply(int key, String name, Action request) {
-        if (request instanceof Action.Read) {
-            return new Action.Read(strikes(Fault.STALE_READ) ? previous[key] : present[key]);
-        } else if (request instanceof Action.Write write) {
-            if (!strikes(Fault.LOST_WRITE)) {
-                set(key, write.value());
+        return switch (request) {
+            case Action.Read _ -> new Action.Read(strikes(Fault.STALE_READ) ? previous[key] : present[key]);
+            case Action.Write write -> {
+                if (!strikes(Fault.LOST_WRITE)) {
+                    set(key, write.value());
+                }
+                if (strikes(Fault.DOUBLE_WRITE)) {
+                    later(TIMEOUT_NS, () -> set(key, write.value()));
+                }
+                yield write;
             }
-            if (strikes(Fault.DOUBLE_WRITE)) {
-                later(TIMEOUT_NS, () -> set(key, write.value()));
+            case Action.Delete _ -> {
+                boolean existed = present[key] != Action.MISSING;
+                if (!strikes(Fault.LOST_DELETION)) {
+                    set(key, Action.MISSING);
+                }
+                yield new Action.Delete(existed);
             }
-            return write;
-        } else if (request instanceof Action.Delete) {
-            boolean existed = present[key] != Action.MISSING;
-            if (!strikes(Fault.LOST_DELETION)) {
-                set(key, Action.MISSING);
+            case Action.CompareAndSet action -> {
+                boolean succeeds = present[key] == action.expected() || strikes(Fault.BLIND_COMPARISON);
+                if (succeeds) {
+                    set(key, action.value());
+                }
+                yield new Action.CompareAndSet(action.expected(), action.value(), succeeds);
             }
-            return new Action.Delete(existed);
-        } else if (request instanceof Action.CompareAndSet action) {
-            boolean succeeds = present[key] == action.expected() || strikes(Fault.BLIND_COMPARISON);
-            if (succeeds) {
-                set(key, action.value());
-            }
-            return new Action.CompareAndSet(action.expected(), action.value(), succeeds);
-        }
-        return applyToList(lists.get(name), request);
+            default -> applyToList(lists.get(name), request);
+        };
     }
 
     private void set(int key, long value) {

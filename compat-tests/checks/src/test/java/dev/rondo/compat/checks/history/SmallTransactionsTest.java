@@ -39,7 +39,7 @@ class SmallTransactionsTest {
     void nothingIsBlamedWithoutReason() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             List<Transaction> history = history(new SplittableRandom(seed));
-            history.remove(history.size() - 1); // now the order of some appends is unknown
+            history.removeLast(); // now the order of some appends is unknown
             Verdict verdict = StrictSerializability.check(history);
             assertTrue(verdict.holds() || !SerialOrders.explain(history), "history " + seed + ": " + verdict);
         }

@@ -65,7 +65,7 @@ final class ChangingValkey implements ChangingCluster {
 
     @Override
     public void removeNode() {
-        ServerProcess added = cluster.nodes().get(cluster.nodes().size() - 1);
+        ServerProcess added = cluster.nodes().getLast();
         migrateQuarter(added, first);
         cluster.remove(added);
     }

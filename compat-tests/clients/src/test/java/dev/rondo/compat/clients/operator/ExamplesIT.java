@@ -238,7 +238,7 @@ class ExamplesIT {
     }
 
     private static void assertWentOn(List<String> lines) {
-        String last = lines.get(lines.size() - 1);
+        String last = lines.getLast();
         assertTrue(last.matches("[1-9][0-9]+ rounds: 0 failed, .*"), String.join("\n", lines));
     }
 }

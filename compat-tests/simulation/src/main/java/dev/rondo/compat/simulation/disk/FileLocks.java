@@ -15,6 +15,7 @@ final class FileLocks {
     private final List<Lock> held = new ArrayList<>();
 
     /** Returns null if another mount is in the way. */
+    @SuppressWarnings("ReferenceEquality")
     @Nullable FileLock tryLock(Mount mount, FileChannel channel, long position, long size, boolean shared) {
         Lock wanted = new Lock(mount, channel, position, size, shared);
         List<Lock> overlapping =
@@ -29,6 +30,7 @@ final class FileLocks {
         return wanted;
     }
 
+    @SuppressWarnings("ReferenceEquality")
     void releaseAll(FileChannel channel) {
         held.removeIf(each -> each.channel() == channel);
     }

@@ -66,7 +66,7 @@ final class FileTree {
             }
             entry = null;
             if (name.equals("..")) {
-                inode = ancestors.isEmpty() ? root : ancestors.remove(ancestors.size() - 1);
+                inode = ancestors.isEmpty() ? root : ancestors.removeLast();
             } else if (!name.equals(".")) {
                 ancestors.add(directory);
                 entry = new Entry(directory, name);

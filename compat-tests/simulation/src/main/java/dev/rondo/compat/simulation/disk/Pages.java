@@ -52,7 +52,7 @@ final class Pages {
             if (bytes == null || Arrays.equals(bytes, from + done, from + done + step, ZEROS, 0, step)) {
                 clear(index, offset, step);
             } else {
-                byte[] page = byIndex.computeIfAbsent(index, unused -> new byte[PAGE_BYTES]);
+                byte[] page = byIndex.computeIfAbsent(index, _ -> new byte[PAGE_BYTES]);
                 System.arraycopy(bytes, from + done, page, offset, step);
             }
             done += step;

@@ -116,6 +116,7 @@ final class SimulatedProvider extends FileSystemProvider {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     public boolean isSameFile(Path path, Path other) throws IOException {
         return path.getFileSystem() == other.getFileSystem() && (path.equals(other) || find(path) == find(other));
     }

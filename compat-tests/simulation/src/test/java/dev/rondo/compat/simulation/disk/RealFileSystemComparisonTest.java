@@ -103,7 +103,7 @@ class RealFileSystemComparisonTest {
     private Call<Path> callOnNames(String name, String other) {
         String text = "line " + random.nextInt(1000) + "\n";
         OpenOption[] options = Stream.of(READ, WRITE, APPEND, CREATE, CREATE_NEW, TRUNCATE_EXISTING)
-                .filter(unused -> random.nextInt(3) == 0)
+                .filter(_ -> random.nextInt(3) == 0)
                 .toArray(OpenOption[]::new);
         return any(List.of(
                 root -> root.relativize(Files.createDirectory(root.resolve(name))),

@@ -55,7 +55,7 @@ record Advisory(
                             .filter(event -> hasPassed(version, event))
                             .max(Comparator.comparing((Event event) -> !event.isOrigin())
                                     .thenComparing(Event::at)
-                                    .thenComparing(Range::rank))
+                                    .thenComparingInt(Range::rank))
                             .filter(event -> event.kind.equals("introduced"))
                             .isPresent();
         }

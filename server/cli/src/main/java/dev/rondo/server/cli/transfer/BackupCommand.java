@@ -126,7 +126,7 @@ public final class BackupCommand {
 
     private static StoredBackup verify(BackupStore store, PrintStream err) throws IOException {
         List<StoredBackup> all = backupsIn(store);
-        StoredBackup newest = all.get(all.size() - 1);
+        StoredBackup newest = all.getLast();
         try (ProgressBar bar = new ProgressBar("Verifying", err)) {
             newest.verify(AllTypes.TYPES, bar);
         }

@@ -4,6 +4,7 @@ import dev.rondo.server.backup.store.Progress;
 import java.io.Console;
 import java.io.PrintStream;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** Shows progress: in a terminal as one line that changes, otherwise as a new line every ten seconds. Thread-safe. */
@@ -13,7 +14,8 @@ final class ProgressBar implements Progress, AutoCloseable {
     private final String title;
     private final PrintStream out;
 
-    private final boolean isTerminal = System.console() instanceof Console console && console.isTerminal();
+    private final boolean isTerminal =
+            Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
 
     private final long periodNs = TimeUnit.MILLISECONDS.toNanos(isTerminal ? 100 : 10_000);
     private long shownAtNs = System.nanoTime();

@@ -376,7 +376,7 @@ final class TargetWriter implements AutoCloseable {
 
     /** Removes the transaction from the batch if it has run. */
     private void settle(int slot, List<Object> replies, String runId) throws UnfollowableException {
-        if (replies.get(replies.size() - 1) instanceof List<?> results) {
+        if (replies.getLast() instanceof List<?> results) {
             checkResults(requestOf(slot), results);
             if (transactionOf(slot).isCounted) {
                 settleCounted(slot, results, runId);

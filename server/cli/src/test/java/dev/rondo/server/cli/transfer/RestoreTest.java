@@ -45,7 +45,7 @@ class RestoreTest {
     @TempDir
     private Path folder;
 
-    private enum Form {
+    enum Form {
         SINGLE(1, "cluster-enabled no"),
         REPLICATED(3, "cluster-enabled no", "commit-mode async"),
         SHARDED(2, "commit-mode replica"),

@@ -245,6 +245,7 @@ final class GroupStateMachine {
     }
 
     /** Brings a repair a step further. Must be called ten times a second. */
+    @SuppressWarnings("ReferenceEquality")
     void tick(RaftNode node) {
         busyTicks = lastTask == taskAtTick && !lastTask.isDone() ? busyTicks + 1 : 0;
         isBehind = busyTicks >= MAX_BUSY_TICKS;

@@ -6,6 +6,7 @@ import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Gives versions to missing keys that clients of any node watch. A key that is created and deleted again gets another
@@ -57,7 +58,7 @@ final class MissingKeys {
             Slot slot = keyspace.slotOfStored(oldest.bytes());
             slot.lock();
             try {
-                slot.listeners().unwatch(oldest.bytes(), watches.remove(oldest));
+                slot.listeners().unwatch(oldest.bytes(), Objects.requireNonNull(watches.remove(oldest)));
             } finally {
                 slot.unlock();
             }

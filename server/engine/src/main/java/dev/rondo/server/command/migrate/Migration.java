@@ -72,6 +72,7 @@ final class Migration {
     }
 
     /** Whether this migration belongs to exactly this request. An equal request is not enough. */
+    @SuppressWarnings("ReferenceEquality")
     boolean isOf(byte[][] requestArguments) {
         return arguments == requestArguments;
     }

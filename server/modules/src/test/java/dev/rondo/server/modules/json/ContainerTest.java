@@ -56,7 +56,7 @@ class ContainerTest {
             if (position >= 0) {
                 assertEquals(number, object.get(position));
                 Collections.swap(model, position, model.size() - 1);
-                model.remove(model.size() - 1);
+                model.removeLast();
                 object = object.without(position, Budget.ofMemory(bytes -> {}));
             } else if (step < 3000) {
                 model.add(number);

@@ -220,6 +220,7 @@ public final class StreamChannel extends AbstractChannel {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality")
     protected boolean isCompatible(EventLoop loop) {
         return loop == parent().eventLoop();
     }

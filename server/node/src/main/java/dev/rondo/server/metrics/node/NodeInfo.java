@@ -119,7 +119,6 @@ public final class NodeInfo {
         }
     }
 
-    /** 40 hexadecimal digits, new at each start. */
     /** The id of one start of a node: 40 hexadecimal digits. */
     public static String newRunId(NodeRuntime runtime) {
         byte[] bytes = new byte[20];

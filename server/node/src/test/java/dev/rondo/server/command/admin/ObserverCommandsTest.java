@@ -165,7 +165,7 @@ class ObserverCommandsTest {
         assertEquals("command", latest.get(0));
         // There is one sample for each second, and the commands may have run in several.
         List<?> history = (List<?>) client.call("LATENCY", "HISTORY", "command");
-        assertEquals(latest.subList(1, 3), history.get(history.size() - 1));
+        assertEquals(latest.subList(1, 3), history.getLast());
         assertEquals(
                 history.size(),
                 history.stream()

@@ -123,7 +123,7 @@ public final class SafetyCheck {
             }
         });
         List<Member> members = cluster.known().stream()
-                .sorted(Comparator.comparing(Member::host).thenComparing(Member::mainPort))
+                .sorted(Comparator.comparing(Member::host).thenComparingInt(Member::mainPort))
                 .toList();
         reports.keySet().retainAll(members.stream().map(Member::id).toList());
         return surveyor.survey(members, reports, cluster.table());

@@ -98,7 +98,7 @@ public final class ReplicaCommitMode implements CommitMode {
                 }
             }
 
-            /** Old acknowledgements are not enough, because the replicas may have another primary by now. */
+            // Old acknowledgements are not enough, because the replicas may have another primary by now.
             @Override
             public void emptyWrite(Slot slot) {
                 if (rules.waitsForReplicas()) {

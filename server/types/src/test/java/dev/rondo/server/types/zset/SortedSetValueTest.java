@@ -170,8 +170,7 @@ class SortedSetValueTest {
             assertEquals(-1, last);
         } else {
             assertEquals(inside.get(0), Ascii.string(set.at(first).member()));
-            assertEquals(
-                    inside.get(inside.size() - 1), Ascii.string(set.at(last).member()));
+            assertEquals(inside.getLast(), Ascii.string(set.at(last).member()));
         }
     }
 

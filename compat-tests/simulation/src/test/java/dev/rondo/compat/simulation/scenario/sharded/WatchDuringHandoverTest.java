@@ -35,7 +35,7 @@ class WatchDuringHandoverTest {
                 .sorted(Comparator.comparingInt(Cluster::slotOf))
                 .toList();
         String watched = keys.get(0);
-        String other = keys.get(keys.size() - 1);
+        String other = keys.getLast();
         Machine next = cluster.ownersOf(watched).get(1);
         RespConnection client = cluster.connect(old);
         assertEquals(OK, client.command("WATCH", watched));

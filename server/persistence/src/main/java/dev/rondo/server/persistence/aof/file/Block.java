@@ -189,6 +189,7 @@ final class Block {
         chunk[at++] = '\n';
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void ensure(int bytes) {
         if (chunk.length - at < bytes) {
             second = second == null ? new byte[CHUNK_BYTES] : second;

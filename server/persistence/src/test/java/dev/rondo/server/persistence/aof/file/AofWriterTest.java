@@ -93,7 +93,7 @@ class AofWriterTest {
                 long position = append(writer, 0, "SET a " + i);
                 eventually(() -> assertTrue(writer.synced() >= position));
                 List<String> units = Logs.read(folder, file.onDisk());
-                assertEquals("0:SET a " + i, units.get(units.size() - 1));
+                assertEquals("0:SET a " + i, units.getLast());
             }
         }
     }

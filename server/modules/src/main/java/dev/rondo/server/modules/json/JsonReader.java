@@ -32,6 +32,7 @@ final class JsonReader {
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNameLength(Integer.MAX_VALUE)
+                    .maxNestingDepth(Integer.MAX_VALUE) // this class has a limit of its own
                     .build())
             .build();
 

@@ -122,10 +122,11 @@ final class BusSocket extends Socket {
         }
     }
 
+    /** Always says goodbye, or the peer would suspect this node. JGroups does not when a member leaves its view. */
     @Override
     public void close() {
         isClosed = true;
-        queue.add(END);
+        queue.add(GOODBYE);
         abortSoon();
     }
 

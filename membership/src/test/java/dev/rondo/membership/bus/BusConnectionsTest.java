@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import dev.rondo.membership.proto.Hello;
 import dev.rondo.membership.security.HelloCodec;
 import dev.rondo.membership.security.ProtocolVersions;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,6 +24,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
+import org.jgroups.util.Util;
 import org.junit.jupiter.api.Test;
 
 /** What the bus does with peers that are slow, silent or newer. */
@@ -44,15 +46,14 @@ class BusConnectionsTest extends BusFixture {
         return socket;
     }
 
-    /** Runs the called side of the handshake, and sends a byte to the caller. */
-    private static void answer(Socket tcp, Socket caller) throws IOException {
+    /** Runs the called side of the handshake, and sends a byte to the caller. Returns the socket with TLS. */
+    private static Socket answer(Socket tcp, Socket caller) throws IOException {
         Hello hello = HelloCodec.read(tcp.getInputStream());
         tcp.getOutputStream().write(HelloCodec.encode(SECRET.answerTo(hello)));
-        SECRET.agreeWith(hello)
-                .secure(tcp, BusSocketFactory.SERVICE, false)
-                .getOutputStream()
-                .write(7);
+        Socket secure = SECRET.agreeWith(hello).secure(tcp, BusSocketFactory.SERVICE, false);
+        secure.getOutputStream().write(7);
         assertEquals(7, caller.getInputStream().read());
+        return secure;
     }
 
     @Test
@@ -131,6 +132,19 @@ class BusConnectionsTest extends BusFixture {
             assertThrows(SocketException.class, socket.getInputStream()::read);
 
             assertEquals(List.of(), List.copyOf(suspects));
+        }
+    }
+
+    @Test
+    void aClosedSocketSaysGoodbyeEvenIfJGroupsDoesNot() throws IOException {
+        try (ServerSocket listener = new ServerSocket(0, 1, HERE);
+                Socket socket = call(factory(NEVER_MS), listener);
+                Socket peer = listener.accept()) {
+            Socket secure = answer(peer, socket);
+
+            Util.close(socket);
+
+            assertEquals(Connection.GRACEFUL_CLOSE, new DataInputStream(secure.getInputStream()).readInt());
         }
     }
 

@@ -114,7 +114,7 @@ class TestCommandTest {
                 clone.resolve("compat-tests/prerequisites.sh"),
                 "optional_tags=helm; prepare_redis() { :; }; prepare_helm() { missing='The chart. Install Helm.'; }");
         Files.writeString(clone.resolve("printed"), CORE_PASSES);
-        install("java", "echo jdk.compiler@17.0.15");
+        install("java", "echo jdk.compiler@25.0.3");
         install("mvn", "case $* in *-Plint*) . ./lint ;; *) cat printed ;; esac");
         ChildProcessBuilder all = command("all");
         all.environment().remove("JAVA_HOME");
@@ -197,12 +197,12 @@ class TestCommandTest {
         }
         ChildProcessBuilder command = command();
         command.environment().put("PATH", tools.toString());
-        assertContains(outputOf(command.start(), 1), "rondo: Maven is missing.", "apt-get install maven");
+        assertContains(outputOf(command.start(), 1), "rondo: Maven is missing.", "3.10 or newer");
 
         command.environment().remove("JAVA_HOME");
         assertContains(outputOf(command.start(), 1), "rondo: Java is missing. Install a JDK");
 
-        install("java", "echo java.base@17.0.15");
+        install("java", "echo java.base@25.0.3");
         assertContains(outputOf(command.start(), 1), "has no compiler. Install a JDK");
     }
 

@@ -84,6 +84,15 @@ final class FileTree {
         return locate(path).existing();
     }
 
+    /** Like {@link #find}, but a path that leads through a file does not exist. */
+    Inode stat(SimulatedPath path) throws FileSystemException {
+        try {
+            return find(path);
+        } catch (FileSystemException e) {
+            throw NOT_A_DIRECTORY.equals(e.getReason()) ? new NoSuchFileException(path.toString()) : e;
+        }
+    }
+
     /** The names in a directory, in another order each time. */
     List<String> list(SimulatedPath path) throws FileSystemException {
         Inode inode;
@@ -145,7 +154,7 @@ final class FileTree {
 
     /** A move without {@code ATOMIC_MOVE}. The JDK deletes the target first, so a power cut can come in between. */
     void move(SimulatedPath source, SimulatedPath target, boolean replaces) throws FileSystemException {
-        Inode inode = find(source);
+        Inode inode = stat(source);
         Inode replaced = locate(target).inode();
         if (replaced != null && replaced != inode) {
             if (!replaces) {

@@ -185,7 +185,7 @@ final class SimulatedPath implements Path {
 
     @Override
     public Path toRealPath(LinkOption... options) throws IOException {
-        mount.provider().checkAccess(this);
+        mount.provider().resolve(this);
         return toAbsolutePath().normalize();
     }
 

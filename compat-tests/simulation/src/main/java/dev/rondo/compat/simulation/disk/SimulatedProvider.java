@@ -46,7 +46,12 @@ final class SimulatedProvider extends FileSystemProvider {
     }
 
     Inode find(Path path) throws IOException {
-        return mount.tree().find(begin(path));
+        return mount.tree().stat(begin(path));
+    }
+
+    /** Fails as {@code realpath} does. */
+    void resolve(Path path) throws IOException {
+        mount.tree().find(begin(path));
     }
 
     private static void refuse(FileAttribute<?>[] attributes) {

@@ -178,6 +178,17 @@ class ArchitectureTest {
             .resideInAPackage("io.netty..");
 
     @ArchTest
+    static final ArchRule onlyOneClassMakesTlsHandlers = noClasses()
+            .that()
+            .doNotHaveSimpleName("TlsHandlers")
+            .should()
+            .accessTargetWhere(DescribedPredicate.describe(
+                    "it makes an SslHandler",
+                    access -> access.getTarget()
+                            .getFullName()
+                            .matches("io\\.netty\\.handler\\.ssl\\.(\\w+Handler\\.<init>|\\w+\\.newHandler).*")));
+
+    @ArchTest
     static final ArchRule onlyTheBusKnowsJGroups = noClasses()
             .that()
             .resideOutsideOfPackage("dev.rondo.membership.bus..")

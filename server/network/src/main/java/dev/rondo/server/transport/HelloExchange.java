@@ -5,6 +5,7 @@ import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.membership.security.HelloCodec;
 import dev.rondo.membership.security.IncompatiblePeerException;
+import dev.rondo.server.net.tls.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,6 +14,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
+import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -77,7 +79,7 @@ final class HelloExchange extends ByteToMessageDecoder {
         Agreement agreement = security.agreeWith(peer);
         SSLEngine engine = agreement.newEngine("transport", isCaller);
         if (engine != null) {
-            SslHandler tls = new SslHandler(engine);
+            SslHandler tls = TlsHandlers.create(engine, ImmediateExecutor.INSTANCE);
             tls.setCloseNotifyFlushTimeoutMillis(CLOSE_TIMEOUT_MS);
             context.pipeline().addAfter(context.name(), null, tls);
         }

@@ -91,7 +91,7 @@ public final class ClientTls {
 
     /** A handler for a connection of Netty. The expensive steps of the handshake don't run on its event loop. */
     public SslHandler newHandler(ByteBufAllocator allocator, String host, int port) {
-        return context.newHandler(allocator, host, port, CompletableFuture::runAsync);
+        return TlsHandlers.create(context.newEngine(allocator, host, port), CompletableFuture::runAsync);
     }
 
     /** Creates sockets that need {@link #parameters}. */

@@ -157,7 +157,7 @@ public final class ServerTls {
      * @param computing runs the expensive steps of the handshake
      */
     public SslHandler newHandler(ByteBufAllocator allocator, Executor computing) {
-        SslHandler handler = context.newHandler(allocator, computing);
+        SslHandler handler = TlsHandlers.create(context.newEngine(allocator), computing);
         SSLParameters parameters = handler.engine().getSSLParameters();
         parameters.setUseCipherSuitesOrder(prefersOwnCiphers);
         handler.engine().setSSLParameters(parameters);

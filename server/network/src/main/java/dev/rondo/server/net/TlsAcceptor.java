@@ -85,7 +85,7 @@ final class TlsAcceptor implements AutoCloseable {
         SslHandler handler = tls.newHandler(channel.alloc(), computing);
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MS);
         handler.setCloseNotifyFlushTimeoutMillis(CLOSE_MS);
-        channel.pipeline().addLast(handler, new Handshake(letIn));
+        channel.pipeline().addLast(new HandshakeInputLimit(), handler, new Handshake(letIn));
     }
 
     /** Waits for the end of the handshake. If it fails, Netty closes the connection. */
@@ -115,6 +115,7 @@ final class TlsAcceptor implements AutoCloseable {
                 ctx.close();
                 return;
             }
+            ctx.pipeline().remove(HandshakeInputLimit.class);
             ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             letIn.accept(ctx.channel());
             ctx.fireChannelActive();

@@ -52,6 +52,7 @@
     <guava.version>33.8.0-jre</guava.version>
     <byte-buddy.version>1.18.18</byte-buddy.version>
     <jackson.version>3.3.1</jackson.version>
+    <jackson2.version>2.23.1</jackson2.version>
     <re2j.version>1.9</re2j.version>
     <fabric8.version>8.0.0</fabric8.version>
     <gson.version>2.15.0</gson.version>

@@ -83,6 +83,19 @@
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
+          <!-- The class path of a tool. The folder lib can also have older versions of its libraries. -->
+          <execution>
+            <id>class-path</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>build-classpath</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <prefix>${project.build.directory}/lib</prefix>
+              <outputFile>${project.build.directory}/class-path</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -44,6 +44,13 @@
       <artifactId>jackson-dataformat-yaml</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Lettuce reads JSON with Jackson 2. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson2.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The schemas that the Helm chart must meet. -->
     <dependency>
       <groupId>io.fabric8</groupId>

@@ -137,6 +137,10 @@ class PlannedSwitchIT {
             }
             isOver = true;
 
+            for (ServerProcess node : nodes) {
+                String info = node.ask("INFO", "replication").asText();
+                assertTrue(info.contains("relay_lost_sessions:0\r"), info);
+            }
             for (Clients each : all) {
                 long count = each.writer.get();
                 assertTrue(count > 0);

@@ -39,7 +39,6 @@ class FullHeapIT {
         // While the garbage of the last requests fills the rest of the heap, any command can be refused for a moment.
         await().ignoreExceptions().until(() -> client.flushAll().equals("OK"));
         assertEquals("OK", client.set("after", "x"));
-        assertTrue(client.info("errorstats").contains("errorstat_OOM"));
     }
 
     private static void assertRefused(Runnable growth) {
@@ -56,6 +55,7 @@ class FullHeapIT {
             }
         });
         await().ignoreExceptions().untilAsserted(() -> assertEquals(value, client.get("key0")));
+        await().ignoreExceptions().until(() -> client.info("errorstats").contains("errorstat_OOM"));
     }
 
     /** A new node has not collected garbage yet, so it has not measured how much memory it needs itself. */

@@ -40,6 +40,7 @@ import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.cfg.MapperConfig;
+import tools.jackson.databind.exc.UnrecognizedPropertyException;
 import tools.jackson.databind.introspect.Annotated;
 import tools.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import tools.jackson.dataformat.yaml.YAMLMapper;
@@ -121,7 +122,7 @@ class HelmChartIT {
         assertEquals(
                 KINDS.size(),
                 parse(everything).stream().map(HasMetadata::getKind).distinct().count());
-        assertThrows(IOException.class, () -> parse(everything.replace("preStop:", "preStopp:")));
+        assertThrows(UnrecognizedPropertyException.class, () -> parse(everything.replace("preStop:", "preStopp:")));
         String least = render("Install", "--set persistence.enabled=false,gateway.enabled=false,zoneFrom=machine");
         assertTrue(find(parse(least), StatefulSet.class).toString().contains(" --node-name "), least);
     }

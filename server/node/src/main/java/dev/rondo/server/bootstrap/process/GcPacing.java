@@ -20,7 +20,8 @@ public final class GcPacing {
             // The heuristics stay the default. In a full heap, "compact" moves more objects than there is room for.
             // By default, a quarter of each region may stay garbage, and empty regions are kept for five minutes.
             "-XX:ShenandoahGarbageThreshold=10",
-            "-XX:ShenandoahUncommitDelay=10000",
+            // While the data grows, the collector takes new regions instead of empty ones. So these must go soon.
+            "-XX:ShenandoahUncommitDelay=1000",
             // The allocation buffers of threads would grow with the heap, and use up the budget while they are empty.
             // ResizeTLAB must stay on. Without it, each thread takes a whole region of the reserve in each collection.
             "-XX:TLABSize=128k",

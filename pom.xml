@@ -716,11 +716,11 @@
         </plugins>
       </build>
     </profile>
-    <!-- ./rondo test soak: only the integration tests with the tag "soak", one at a time. -->
+    <!-- ./rondo test soak: only the tests with the tag "soak", one at a time. -->
     <profile>
       <id>soak</id>
       <properties>
-        <skipTests>true</skipTests>
+        <skipITs>true</skipITs>
       </properties>
       <build>
         <pluginManagement>
@@ -728,7 +728,6 @@
             <plugin>
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
-                <skipTests>false</skipTests>
                 <groups>soak</groups>
                 <excludedGroups>${excluded.tags}</excludedGroups>
               </configuration>
@@ -743,7 +742,7 @@
                     <goal>verify</goal>
                   </goals>
                   <configuration>
-                    <skipTests>false</skipTests>
+                    <skipITs>false</skipITs>
                     <groups>soak</groups>
                     <excludedGroups>${excluded.tags}</excludedGroups>
                   </configuration>

@@ -19,6 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import redis.clients.jedis.HostAndPort;
@@ -52,6 +55,20 @@ class ClusterChangesIT {
                 .filter(row -> row.toString().matches(System.getProperty("rondo.rows", ".*")))
                 .toList();
         assertFalse(rows.isEmpty());
+    }
+
+    /**
+     * A thread of Jedis can end with an exception when a pipeline loses a node. The row of that client tells the
+     * outcome. Awaitility would throw the exception in whichever thread waits for the cluster.
+     */
+    @BeforeAll
+    static void leaveTheThreadsOfClientsAlone() {
+        Awaitility.doNotCatchUncaughtExceptionsByDefault();
+    }
+
+    @AfterAll
+    static void watchAllThreadsAgain() {
+        Awaitility.catchUncaughtExceptionsByDefault();
     }
 
     @Test

@@ -460,7 +460,9 @@ public final class RondoCluster implements AutoCloseable {
 
     private String describe(ServerProcess node) {
         try {
-            return node + ": " + node.ask("CLUSTER", "INFO").asText().replace("\r\n", " ");
+            String info = node.ask("CLUSTER", "INFO").asText()
+                    + node.ask("INFO", "cluster", "memory").asText();
+            return node + ": " + info.replace("\r\n", " ");
         } catch (UncheckedIOException | IllegalStateException e) {
             return node + ": " + e.getMessage();
         }

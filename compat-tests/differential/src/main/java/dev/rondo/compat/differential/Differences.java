@@ -25,7 +25,7 @@ public final class Differences {
         boolean to(Command command, Reply model, Reply candidate);
     }
 
-    /** A command that is not sent, because it would leave other data in the model than in Rondo. */
+    /** A command that is not sent, because it would leave other data in the model, or hide a known difference. */
     record Avoided(String reason, Predicate<Command> when) {}
 
     private Differences(List<Known> known, List<Avoided> avoided, boolean isRaft) {

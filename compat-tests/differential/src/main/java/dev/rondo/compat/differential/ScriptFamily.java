@@ -51,6 +51,18 @@ final class ScriptFamily {
                 .unspoiled(1, ReplyRule.SAME_FIELDS, "HELLO", oneWordOf("2", "3"));
     }
 
+    /**
+     * Whether a script catches an error, and a later statement stores a variable in a key, or takes its length or
+     * digest. That can hide the words of the error, so nobody could recognize a known difference in them.
+     */
+    static boolean mayHideAnError(Command command) {
+        String stored = "KEYS\\[\\d], a\\)"; // no other variable is passed to a command
+        String length = "#[abc]\\b";
+        String digest = "sha1hex\\(((?!local ).)*\\b[abc]\\b";
+        return command.name().startsWith("EVAL")
+                && command.has(".*pcall\\(.*(local|return) .*(" + String.join("|", stored, length, digest) + ").*");
+    }
+
     private static final List<String> BROKEN =
             List.of("", "(1", "1 2", "'abc", "{1,", "function() end", "nil.x", "1 = 2", "return", "goto", "...", "#");
 

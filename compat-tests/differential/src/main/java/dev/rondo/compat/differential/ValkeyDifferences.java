@@ -19,6 +19,8 @@ import java.util.function.Predicate;
  */
 final class ValkeyDifferences {
     private static final String WORDS = "Some errors have other words.";
+    private static final String SCRIPT_ERRORS =
+            "Errors of scripts lack the name or SHA-1 of the script, and errors avoid the word Redis.";
     static final String NESTING = "MULTI, WATCH and CLIENT REPLY inside a transaction abort it.";
     private static final String EVENTS = "HGETEX reports key misses, and MSETEX reports `set` before `expire`.";
     private static final String PAST_TIMES = "An expiry time in the past causes the event `expired` instead of `del`.";
@@ -64,7 +66,7 @@ final class ValkeyDifferences {
                             && command.args().size() > 4
                             && candidate.isError()),
             new Known(
-                    "Errors of scripts lack the name or SHA-1 of the script, and errors avoid the word Redis.",
+                    SCRIPT_ERRORS,
                     (command, model, candidate) -> command.name().matches("(EVAL|FCALL).*|ACL")
                             && model.type() == candidate.type()
                             && texts(model)
@@ -91,6 +93,7 @@ final class ValkeyDifferences {
             wording("ERR exactly one of BYRADIUS, BYBOX and BYPOLYGON .*", "ERR exactly one of BYRADIUS and BYBOX .*"));
 
     static final List<Avoided> AVOIDED = List.of(
+            new Avoided(SCRIPT_ERRORS, ScriptFamily::mayHideAnError),
             new Avoided(
                     "BITFIELD refuses a type with a zero byte.",
                     command -> command.name().startsWith("BITFIELD") && command.has("[iu]\\d+\0.*")),

@@ -22,6 +22,9 @@ import java.util.stream.IntStream;
  *
  * <p>Two rules bring it to rest. The receiver never ends above the level of the giver, so no slot moves back. And two
  * nodes trade only if their levels differ much and many bytes can move, so sizes that drift move nothing.
+ *
+ * <p>The receiver never ends above its watermark either. A cache that is short of heap evicts keys far below its limit.
+ * It has a low level, but no room: with more places it would evict more, and seem to need still more of them.
  */
 final class ByteBalance {
     /** The ratio of two levels that is tolerated. */
@@ -35,10 +38,12 @@ final class ByteBalance {
 
     private static final class Node {
         final Share share;
+        final long watermarkBytes;
         long bytes;
 
-        Node(Share share) {
+        Node(Share share, long watermarkBytes) {
             this.share = share;
+            this.watermarkBytes = watermarkBytes;
         }
 
         double levelWith(long moreBytes) {
@@ -53,19 +58,25 @@ final class ByteBalance {
     private SlotMap<List<NodeId>> places;
     private int attempts;
 
-    private ByteBalance(List<Share> shares, SlotMap<List<NodeId>> places, SlotSizes sizes) {
+    private ByteBalance(
+            List<Share> shares, Map<NodeId, Long> watermarks, SlotMap<List<NodeId>> places, SlotSizes sizes) {
         this.places = places;
         this.sizes = sizes;
-        shares.forEach(share -> nodes.put(share.id(), new Node(share)));
+        shares.forEach(share -> nodes.put(share.id(), new Node(share, watermarks.getOrDefault(share.id(), 0L))));
         for (int first = 0; first < SlotTable.SLOTS; first = places.end(first)) {
             long bytes = sizes.bytes(first, places.end(first));
             places.get(first).forEach(id -> node(id).bytes += bytes);
         }
     }
 
-    /** Returns the corrected places. All shares must have a limit. */
-    static SlotMap<List<NodeId>> even(List<Share> shares, SlotMap<List<NodeId>> places, SlotSizes sizes) {
-        ByteBalance balance = new ByteBalance(shares, places, sizes);
+    /**
+     * Returns the corrected places. All shares must have a limit.
+     *
+     * @param watermarks how many bytes of places each node has room for at present
+     */
+    static SlotMap<List<NodeId>> even(
+            List<Share> shares, Map<NodeId, Long> watermarks, SlotMap<List<NodeId>> places, SlotSizes sizes) {
+        ByteBalance balance = new ByteBalance(shares, watermarks, places, sizes);
         boolean hasTraded;
         do {
             hasTraded = balance.tradeOnce();
@@ -80,7 +91,7 @@ final class ByteBalance {
             Node giver = byLevel.get(full);
             for (Node receiver : byLevel.subList(0, full)) {
                 boolean differMuch = giver.levelWith(0) > TOLERANCE * receiver.levelWith(0)
-                        && keepsOrder(giver, receiver, smallestTradeBytes(giver));
+                        && mayMove(giver, receiver, smallestTradeBytes(giver));
                 if (differMuch && attempts++ < MAX_ATTEMPTS && trade(giver, receiver)) {
                     return true;
                 }
@@ -93,7 +104,7 @@ final class ByteBalance {
         Map<Integer, List<NodeId>> moved = new HashMap<>();
         long movedBytes = 0;
         for (int slot : movableSlots(giver, receiver)) {
-            if (keepsOrder(giver, receiver, movedBytes + sizes.bytes(slot))) {
+            if (mayMove(giver, receiver, movedBytes + sizes.bytes(slot))) {
                 movedBytes += sizes.bytes(slot);
                 moved.put(slot, replaced(places.get(slot), giver, receiver));
             } else if (movedBytes >= smallestTradeBytes(giver) && sizes.bytes(slot) < movedBytes / LARGE) {
@@ -128,8 +139,9 @@ final class ByteBalance {
         return slots;
     }
 
-    private static boolean keepsOrder(Node giver, Node receiver, long bytes) {
-        return receiver.levelWith(bytes) <= giver.levelWith(-bytes);
+    private static boolean mayMove(Node giver, Node receiver, long bytes) {
+        return receiver.levelWith(bytes) <= giver.levelWith(-bytes)
+                && receiver.bytes + bytes <= receiver.watermarkBytes;
     }
 
     private static long smallestTradeBytes(Node giver) {

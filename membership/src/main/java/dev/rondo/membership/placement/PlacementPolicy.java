@@ -43,6 +43,7 @@ final class PlacementPolicy {
     private final TablePlanner.Config config;
     private final Placement previous;
     private final List<Share> shares = new ArrayList<>();
+    private final Map<NodeId, Long> watermarks = new HashMap<>();
 
     PlacementPolicy(SlotTable newest, FailoverPolicy live, TablePlanner.Config config) {
         this.newest = newest;
@@ -52,6 +53,7 @@ final class PlacementPolicy {
         for (int i = 0; i < live.members().size(); i++) {
             if (live.members().get(i).weight() > 0) {
                 shares.add(new Share(live.members().get(i), live.memory(i).limitBytes()));
+                watermarks.put(live.members().get(i).id(), live.memory(i).watermarkBytes());
             }
         }
         previous.shares().stream()
@@ -79,7 +81,9 @@ final class PlacementPolicy {
         boolean mayBalance = (!isCurrent || config.isStable() && !newest.hasMoves())
                 && !config.states().isAnyoneExpectedBack()
                 && shares.stream().allMatch(share -> share.limitBytes() > 0);
-        return mayBalance ? new Placement(next.shares(), ByteBalance.even(shares, next.places(), sizes)) : next;
+        return mayBalance
+                ? new Placement(next.shares(), ByteBalance.even(shares, watermarks, next.places(), sizes))
+                : next;
     }
 
     /** The ring can improve the spread of its own result. A placement lasts, so this must happen before it is used. */

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class CoordinatorTest extends CoordinatorFixture {
+    private static final long LIMIT_BYTES = 16_000_000;
 
     @Test
     void whoDoesNotLeadDoesNothing() {
@@ -72,15 +73,35 @@ class CoordinatorTest extends CoordinatorFixture {
         assertTrue(coordinator.newest().hasMoves(), "the difference has lasted");
     }
 
+    @Test
+    void aNodeThatGetsItsHeapBackHasTimeToFillIt() {
+        Coordinator coordinator = coordinator(alone().withReplicas(0), halves());
+        coordinator.lead(9, both, 0);
+        reportSlotBytes(coordinator, a, 500, LIMIT_BYTES / 4, 0);
+        reportSlotBytes(coordinator, b, 1000, 0);
+        coordinator.step(20_000 * MS);
+
+        reportSlotBytes(coordinator, a, 500, 30_000 * MS);
+        coordinator.step(31_000 * MS);
+        assertFalse(coordinator.newest().hasMoves());
+
+        coordinator.step(41_000 * MS);
+        assertTrue(coordinator.newest().hasMoves(), "the difference has lasted");
+    }
+
     private void reportSlotBytes(Coordinator coordinator, Member member, long bytes, long nowNs) {
+        reportSlotBytes(coordinator, member, bytes, LIMIT_BYTES, nowNs);
+    }
+
+    private void reportSlotBytes(Coordinator coordinator, Member member, long bytes, long watermarkBytes, long nowNs) {
         SlotTable table = coordinator.newest();
         BitSet slots = table.primarySlots(member.id());
-        long limit = 16_000_000;
         SlotSizes sizes = SlotSizes.of(slot -> slots.get(slot) ? bytes : 0);
+        long usedBytes = bytes * slots.cardinality();
         SlotReport report = new SlotReport(
                         member, table.epoch(), table, SlotInventory.of(slots, new BitSet(), slot -> 1))
                 .with(new MemoryReport(
-                        limit, limit, limit, limit, bytes * slots.cardinality(), false, sizes, new BitSet()));
+                        LIMIT_BYTES, LIMIT_BYTES, LIMIT_BYTES, watermarkBytes, usedBytes, false, sizes, new BitSet()));
         coordinator.report(Identity.of(member), report, coordinator.round(), ++number, nowNs);
     }
 

@@ -129,6 +129,23 @@ class MemoryPlanningTest extends PlannerFixture {
     }
 
     @Test
+    void aCacheThatEvictsForLackOfHeapGetsNoFurtherSlots() {
+        Node node = start(3, 1, 70);
+        sim.live.forEach(each -> each.evicts = true);
+        stop(node);
+        Node returned = sim.restart(node);
+        sim.rest();
+        List<List<NodeId>> before = owners();
+        long slotBytes = returned.sizes.bytes(0);
+
+        returned.heapBytes = LIMIT_BYTES * 70 / 100;
+        sim.fill(slot -> before.get(slot).contains(returned.member.id()) ? slotBytes : slotBytes * 9 / 5);
+        sim.rest();
+
+        assertEquals(before, owners());
+    }
+
+    @Test
     void oneHugeSlotStaysAndItsNeighboursMove() {
         start(3, 0, 20);
         NodeId owner = owners().get(0).get(0);

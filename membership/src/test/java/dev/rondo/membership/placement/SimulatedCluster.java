@@ -58,6 +58,7 @@ public final class SimulatedCluster {
         MemberState state = MemberState.UP;
         SlotSizes sizes = SlotSizes.EMPTY;
         long limitBytes;
+        long heapBytes = Long.MAX_VALUE; // what the heap can hold at present
         long diskBytes = Long.MAX_VALUE;
         boolean evicts;
         /** While this is true, the node refuses each slot that it is told to fetch. */
@@ -95,7 +96,7 @@ public final class SimulatedCluster {
         }
 
         long watermarkBytes() {
-            return Math.min(limitBytes * 85 / 100, diskBytes);
+            return Math.min(Math.min(limitBytes, heapBytes) * 85 / 100, diskBytes);
         }
 
         private void fetch(int slot, Node from) {

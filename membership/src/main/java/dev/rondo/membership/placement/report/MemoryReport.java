@@ -43,11 +43,13 @@ public record MemoryReport(
     }
 
     /**
-     * Whether the limit has changed, or much data has come or gone at once, as with FLUSHALL. Other nodes are likely to
-     * report the same soon. Until then, the nodes only seem to differ.
+     * Whether the limit has changed, or much data or room has come or gone at once. The nodes then only seem to differ
+     * for a while: the others will report the same FLUSHALL, and a cache will fill the heap that it has got back.
      */
     public boolean hasJumpedSince(MemoryReport earlier) {
-        return limitBytes != earlier.limitBytes || Math.abs(usedBytes - earlier.usedBytes) > JUMP * limitBytes;
+        return limitBytes != earlier.limitBytes
+                || Math.abs(usedBytes - earlier.usedBytes) > JUMP * limitBytes
+                || Math.abs(watermarkBytes - earlier.watermarkBytes) > JUMP * limitBytes;
     }
 
     PlacementProtos.Memory toProto() {

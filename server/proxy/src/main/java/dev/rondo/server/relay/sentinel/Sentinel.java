@@ -77,10 +77,20 @@ public final class Sentinel {
         SentinelView now = look(before.primary());
         published = now;
         for (SentinelView.Event event : now.eventsSince(before)) {
+            dropSubscribersWithoutLogin();
             broker.deliver(Ascii.bytes(event.channel()), Ascii.bytes(event.message()));
         }
         if (now.isCutOff() && !before.isCutOff()) { // some clients listen to one sentinel only
             clients.stream().filter(SentinelClient::isSubscribed).forEach(each -> each.connection.finish());
+        }
+    }
+
+    /** Their logins can have ended since they subscribed. */
+    private void dropSubscribersWithoutLogin() {
+        if (!config.get(Config.SENTINEL_PASSWORD).isEmpty()) {
+            clients.stream()
+                    .filter(each -> each.isSubscribed() && !each.isLoggedIn())
+                    .forEach(each -> each.connection.finish());
         }
     }
 

@@ -42,7 +42,7 @@ final class SentinelAccess {
     }
 
     boolean mayAsk(SentinelClient client) {
-        return ofPassword == null || client.knowsPassword || client.account != null && !client.account.isDeleted();
+        return ofPassword == null || client.isLoggedIn();
     }
 
     /** @throws CommandException WRONGPASS; the state of the client is unchanged */
@@ -62,8 +62,11 @@ final class SentinelAccess {
                             node.clock().nowMs());
             throw new CommandException(AccessControl.WRONG_PASS);
         }
-        client.knowsPassword = knowsPassword;
-        client.account = account;
+        if (account == null) {
+            client.logIn();
+        } else {
+            client.logIn(account, password);
+        }
         client.connection.authenticated(true);
     }
 
@@ -74,13 +77,14 @@ final class SentinelAccess {
 
     /** @throws CommandException if the client may not start a failover */
     void checkFailover(SentinelClient client) {
-        if (client.knowsPassword) {
+        if (client.knowsPassword()) {
             return;
         }
-        if (client.account == null && !isOpen()) {
+        User own = client.user();
+        if (own == null && !isOpen()) {
             throw new CommandException(NO_AUTH);
         }
-        User user = (client.account == null ? users.defaultAccount() : client.account).user();
+        User user = own == null ? users.defaultAccount().user() : own;
         CommandSpec failover = requireNonNull(node.commands().find("failover"));
         if (!node.access().mayRun(user, 0, failover, new byte[][] {Ascii.bytes("failover")})) {
             throw new CommandException(

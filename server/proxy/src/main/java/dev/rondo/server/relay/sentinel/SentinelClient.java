@@ -1,6 +1,7 @@
 package dev.rondo.server.relay.sentinel;
 
 import dev.rondo.server.acl.Account;
+import dev.rondo.server.acl.User;
 import dev.rondo.server.client.ConnectionReceiver;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.pubsub.Broker;
@@ -13,10 +14,10 @@ final class SentinelClient implements ConnectionReceiver {
     final Connection connection;
     final Subscriber subscriber;
 
-    /** The user of the server that the client has logged in as; null if there is none. */
-    @Nullable Account account;
+    private record Login(Account account, byte[] password) {}
 
-    boolean knowsPassword;
+    private volatile @Nullable Login login;
+    private volatile boolean knowsPassword;
     byte @Nullable [] name;
     volatile int protocol = 2;
     private volatile boolean isSubscribed;
@@ -25,6 +26,39 @@ final class SentinelClient implements ConnectionReceiver {
         this.id = id;
         this.connection = connection;
         this.subscriber = broker.newSubscriber(this);
+    }
+
+    /** The client has sent the password of the port. */
+    void logIn() {
+        knowsPassword = true;
+        login = null;
+    }
+
+    /** The client has sent a password that a user of the server admits. */
+    void logIn(Account account, byte[] password) {
+        login = new Login(account, account.user().needsNoPassword() ? new byte[0] : password);
+        knowsPassword = false;
+    }
+
+    boolean knowsPassword() {
+        return knowsPassword;
+    }
+
+    /**
+     * The user of the server that the client has logged in as; null if there is none. ACL LOAD and CLIENT KILL don't
+     * reach this port. So a login counts only for as long as its password would be admitted again.
+     */
+    @Nullable User user() {
+        Login present = login;
+        if (present == null) {
+            return null;
+        }
+        User user = present.account.user();
+        return user.admits(present.password) ? user : null;
+    }
+
+    boolean isLoggedIn() {
+        return knowsPassword || user() != null;
     }
 
     boolean isSubscribed() {

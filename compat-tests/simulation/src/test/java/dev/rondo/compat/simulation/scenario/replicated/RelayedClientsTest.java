@@ -8,6 +8,7 @@ import static dev.rondo.compat.testkit.resp.Reply.bulk;
 import static dev.rondo.compat.testkit.resp.Reply.integer;
 import static java.time.Duration.ofMillis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.checks.cluster.Form;
 import dev.rondo.compat.checks.cluster.Mode;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many clients share the links from a replica to the primary. */
 class RelayedClientsTest {
@@ -106,6 +109,24 @@ class RelayedClientsTest {
         run(connect(replica, SENTINEL_PORT, 1).get(0), "SENTINEL FAILOVER mymaster");
 
         group.eventually(() -> admin.command("INFO", "replication").asText().contains("role:slave"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ACL SETUSER ops resetpass >new", "ACL SETUSER ops off", "ACL DELUSER ops"})
+    void aLoginAtASentinelEndsWithItsPassword(String revocation) {
+        start(Mode.RAFT, "sentinel-port " + SENTINEL_PORT, "sentinel-password secret");
+        RespConnection admin = run(group.connect(primary), "ACL SETUSER ops on >old >other +failover");
+        RespConnection operator = run(connect(primary, SENTINEL_PORT, 1).get(0), "AUTH ops old");
+        RespConnection subscriber =
+                run(connect(primary, SENTINEL_PORT, 1).get(0), "AUTH ops old", "SUBSCRIBE +switch-master");
+        run(admin, "ACL SETUSER ops <other");
+        run(operator, "SENTINEL MASTERS");
+
+        run(admin, revocation);
+
+        assertError("NOAUTH", operator.command("SENTINEL", "FAILOVER", "mymaster"));
+        failOver(group);
+        assertTrue(subscriber.isClosedByServer());
     }
 
     @Test

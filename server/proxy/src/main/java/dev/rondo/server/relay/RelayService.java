@@ -105,11 +105,18 @@ public final class RelayService {
     }
 
     private final class EpochObserver implements PrimaryRouter.Observer {
+        private boolean wasLastPrimary; // guarded by the router
+
         @Override
         public void begins(Epoch next) {
-            if (next.primary != null) {
-                parts().barrier().begins(next, group.term());
+            if (next.primary == null) {
+                return;
             }
+            parts().barrier().begins(next, group.term());
+            if (wasLastPrimary && !next.isOwn()) { // CLIENT UNPAUSE goes to the other node from now on
+                parts().node().pauseGate().unpause(PauseGate.Cause.CLIENT_PAUSE);
+            }
+            wasLastPrimary = next.isOwn();
         }
 
         @Override

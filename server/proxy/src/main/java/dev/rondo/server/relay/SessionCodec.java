@@ -53,7 +53,7 @@ final class SessionCodec {
 
     static boolean canMove(Client client) {
         long bytes = client.names().bytes()
-                + client.transaction().bytes()
+                + client.transaction().queuedBytes()
                 + client.subscriptions().bytes()
                 + client.tracking().bytes();
         return bytes <= MAX_BYTES && !client.isPinned();

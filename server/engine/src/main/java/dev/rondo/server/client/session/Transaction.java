@@ -136,6 +136,11 @@ public final class Transaction implements KeyWatcher {
         return argumentBytes;
     }
 
+    /** The memory of the queued commands, in bytes. */
+    public long queuedBytes() {
+        return queuedBytes;
+    }
+
     /** The bytes of the queued commands and the watched keys. */
     public long bytes() {
         return queuedBytes + watchedBytes;

@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -230,6 +231,32 @@ class SessionMoveTest {
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         readers.forEach(client -> assertHas(first, client.read()));
+    }
+
+    @Test
+    void aClientPauseDoesNotReturnWithItsPrimary() {
+        start(Mode.RAFT);
+        run(group.connect(replica), "CLIENT PAUSE 600000 WRITE");
+
+        failOver(group);
+        Machine successor = group.primary();
+        group.stop(group.others(primary, successor).get(0)); // so the role can only go back
+        RespConnection client = run(group.connect(primary), "FAILOVER");
+        group.eventually(() -> group.info(primary, "role").equals("master"));
+
+        run(client, "SET key value");
+    }
+
+    @Test
+    void manyWatchedKeysDoNotKeepASessionFromMoving() {
+        start(Mode.RAFT);
+        RespConnection client = group.connect(replica);
+        Stream<String> keys = IntStream.range(0, 60_000).mapToObj(i -> "key" + i);
+        assertEquals(OK, client.command(Stream.concat(Stream.of("WATCH"), keys).toArray(String[]::new)));
+
+        failOver(group);
+
+        assertTrue(run(client, "MULTI", "PING").command("EXEC").isNil());
     }
 
     @Test

@@ -4,9 +4,13 @@ import dev.rondo.membership.ClusterVersion;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
+import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -15,9 +19,11 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.FutureTask;
 import org.jgroups.BytesMessage;
 import org.jgroups.Message;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
 
 /** Buses on loopback without the membership thread, and callers that only pretend to be nodes. */
@@ -29,6 +35,24 @@ abstract class BusFixture {
 
     final LocalCluster ports = new LocalCluster();
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    /**
+     * The first TLS handshake of a JVM loads several hundred classes. On a busy machine, that can take longer than a
+     * handshake may. A node then calls again, but these tests call once. So the first one runs here, without a limit.
+     */
+    @BeforeAll
+    static void loadTls() throws Exception {
+        Agreement agreement = SECRET.agreeWith(SECRET.hello());
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket caller = new Socket(listener.getInetAddress(), listener.getLocalPort());
+                Socket called = listener.accept()) {
+            FutureTask<Socket> answer =
+                    new FutureTask<>(() -> agreement.secure(called, BusSocketFactory.SERVICE, false));
+            new Thread(answer).start();
+            agreement.secure(caller, BusSocketFactory.SERVICE, true);
+            answer.get();
+        }
+    }
 
     /** A bus, and what it has told. Refusals serve as messages with any text. */
     static final class Node implements Bus.Listener {

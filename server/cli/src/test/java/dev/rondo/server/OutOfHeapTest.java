@@ -112,6 +112,16 @@ class OutOfHeapTest {
         }
     }
 
+    /** Returns the exit code of the node. The heap has room again then. */
+    private static int fillTheHeapUntilItStops(RondoServer node) throws InterruptedException {
+        Thread filler = new Thread(() -> keepTheHeapFull(node::isRunning));
+        filler.start();
+        int exitCode = node.awaitStop();
+        filler.join(); // its last allocation would put all the ballast back
+        ballast = null;
+        return exitCode;
+    }
+
     private static boolean takeMemory() {
         try {
             ballast = new Object[] {ballast, new byte[4096]};
@@ -142,9 +152,7 @@ class OutOfHeapTest {
         public static void main(String[] arguments) throws InterruptedException, StartException {
             RondoServer node = startEmbedded();
             int port = node.port();
-            new Thread(() -> keepTheHeapFull(node::isRunning)).start();
-            int exitCode = node.awaitStop();
-            ballast = null;
+            int exitCode = fillTheHeapUntilItStops(node);
             System.out.println(FREED);
             assertEquals(1, exitCode);
             assertThrows(UncheckedIOException.class, () -> WireClient.to(port));
@@ -161,9 +169,7 @@ class OutOfHeapTest {
             Greedy greedy = new Greedy();
             greedy.start();
             ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).addAppender(greedy);
-            new Thread(() -> keepTheHeapFull(node::isRunning)).start();
-            int exitCode = node.awaitStop();
-            ballast = null;
+            int exitCode = fillTheHeapUntilItStops(node);
             assertEquals(1, exitCode);
             await().atMost(Duration.ofSeconds(30)).until(() -> PortProbe.isFree(port));
         }

@@ -176,6 +176,16 @@ quoted() {
     done
 }
 
+# Maven would keep a jar that is only older than a source. The launcher would then build it during a test, and the nodes
+# of other tests would wait for a new class archive.
+remove_stale_jars() {
+    ! is_stale "$jar" membership server || rm -f "$jar"
+    for folder in "$root"/compat-tests/*/; do
+        tool=$(basename "$folder")
+        ! is_tool_stale "$tool" || rm -f "${folder}target/rondo-$tool.jar"
+    done
+}
+
 # run_tests [all|soak|coverage] [CLASS[#METHOD]] [FLAG OF MAVEN]...
 run_tests() {
     require_maven
@@ -191,8 +201,7 @@ run_tests() {
     repeat="./rondo test"
     [ "$tier" != soak ] || { goals="-Psoak $goals" && repeat="$repeat soak"; }
     remove_outdated_classes
-    # Maven would keep a jar that is only older than a source, and the launcher would then build it during a test.
-    case $goals in *verify) ! is_stale "$jar" membership server || rm -f "$jar" ;; esac
+    case $goals in *verify) remove_stale_jars ;; esac
     flags=$(quoted "$@")
     record "step: ./rondo test${tier:+ $tier}${class:+ $class}$flags"
     # shellcheck disable=SC2086

@@ -66,11 +66,8 @@ class CoordinatorTest extends CoordinatorFixture {
         coordinator.step(20_000 * MS);
 
         reportSlotBytes(coordinator, a, 0, 30_000 * MS);
-        coordinator.step(31_000 * MS);
-        assertFalse(coordinator.newest().hasMoves());
 
-        coordinator.step(41_000 * MS);
-        assertTrue(coordinator.newest().hasMoves(), "the difference has lasted");
+        assertSlotsMoveOnlyWhenTheDifferenceHasLasted(coordinator);
     }
 
     @Test
@@ -82,6 +79,12 @@ class CoordinatorTest extends CoordinatorFixture {
         coordinator.step(20_000 * MS);
 
         reportSlotBytes(coordinator, a, 500, 30_000 * MS);
+
+        assertSlotsMoveOnlyWhenTheDifferenceHasLasted(coordinator);
+    }
+
+    /** The difference was reported at second 30. */
+    private static void assertSlotsMoveOnlyWhenTheDifferenceHasLasted(Coordinator coordinator) {
         coordinator.step(31_000 * MS);
         assertFalse(coordinator.newest().hasMoves());
 

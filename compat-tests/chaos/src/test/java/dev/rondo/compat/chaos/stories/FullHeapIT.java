@@ -9,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.nio.charset.StandardCharsets;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Pipeline;
@@ -20,25 +18,22 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /** Without maxmemory, a node takes data until its heap is nearly full. Then it refuses more, and goes on. */
 @Timeout(60)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class FullHeapIT {
     private static final int HEAP_MB = 64;
 
+    // One for each test, because the garbage of other tests can lower the limit for the data.
     private final ServerProcess node = RondoNodes.plainWithHeap(HEAP_MB + "m");
     private final Jedis client = new Jedis("127.0.0.1", node.port(), 30_000);
 
-    @AfterAll
-    void stop() {
-        client.close();
-        node.close();
-    }
-
     @AfterEach
     void itServesAndTakesNewDataOnceOldDataIsGone() {
-        assertEquals("PONG", client.ping());
-        // While the garbage of the last requests fills the rest of the heap, any command can be refused for a moment.
-        await().ignoreExceptions().until(() -> client.flushAll().equals("OK"));
-        assertEquals("OK", client.set("after", "x"));
+        try (node;
+                client) {
+            assertEquals("PONG", client.ping());
+            // While garbage fills the rest of the heap, any command can be refused for a moment.
+            await().ignoreExceptions().until(() -> client.flushAll().equals("OK"));
+            assertEquals("OK", client.set("after", "x"));
+        }
     }
 
     private static void assertRefused(Runnable growth) {
@@ -61,18 +56,15 @@ class FullHeapIT {
     /** A new node has not collected garbage yet, so it has not measured how much memory it needs itself. */
     @Test
     void aPipelineThatIsFasterThanTheFirstCollection() {
-        try (ServerProcess fresh = RondoNodes.plainWithHeap(HEAP_MB + "m");
-                Jedis fast = new Jedis("127.0.0.1", fresh.port(), 30_000)) {
-            Pipeline pipeline = fast.pipelined();
-            byte[] value = new byte[10_000];
-            for (int i = 0; i < HEAP_MB * 100; i++) {
-                pipeline.set(("key" + i).getBytes(StandardCharsets.UTF_8), value);
-            }
-            pipeline.sync();
-            assertRefused(() -> fast.setrange("large", HEAP_MB << 18, "x"));
-            assertFalse(fresh.output().contains("OutOfMemoryError"), fresh::tail);
-            assertEquals("OK", fast.flushAll());
+        Pipeline pipeline = client.pipelined();
+        byte[] value = new byte[10_000];
+        for (int i = 0; i < HEAP_MB * 100; i++) {
+            pipeline.set(("key" + i).getBytes(StandardCharsets.UTF_8), value);
         }
+        pipeline.sync();
+        assertRefused(() -> client.setrange("large", HEAP_MB << 18, "x"));
+        assertFalse(node.output().contains("OutOfMemoryError"), node::tail);
+        assertEquals("OK", client.flushAll());
     }
 
     @Test

@@ -15,45 +15,37 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
 /** Small requests that need much memory are refused before a single server runs out of heap. */
 @Timeout(120)
-@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HeapBudgetIT {
     static final Reply OOM = Reply.error("OOM command not allowed when used memory > 'maxmemory'.");
     static final int TIMEOUT_MS = 60_000;
     private static final String VALUE = "x".repeat(60_000);
 
+    // One for each test, because the garbage of other tests can lower the limit for the data.
     private final ServerProcess node = RondoNodes.plainWithHeap("128m");
     private final RespConnection client = node.connect(TIMEOUT_MS);
-    private int earlierOutput;
 
     @BeforeEach
     void storeAValue() {
-        earlierOutput = node.output().length();
-        client.command("FLUSHALL");
         client.command("SET", "v", VALUE);
     }
 
     @AfterEach
     void theHeapHasNotRunOutAndAllReservationsHaveEnded() {
-        assertFalse(node.output().substring(earlierOutput).contains("OutOfMemoryError"), node::tail);
-        client.command("FLUSHALL");
-        await().atMost(Duration.ofMinutes(1))
-                .until(() ->
-                        !client.command("SETRANGE", "large", "50000000", "x").isError());
-    }
-
-    @AfterAll
-    void stop() {
-        client.close();
-        node.close();
+        try (node;
+                client) {
+            assertFalse(node.output().contains("OutOfMemoryError"), node::tail);
+            client.command("FLUSHALL");
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> !client.command("SETRANGE", "large", "50000000", "x")
+                            .isError());
+        }
     }
 
     /** The words of {@code start}, and then those of {@code repeated} many times. */
@@ -188,23 +180,19 @@ class HeapBudgetIT {
     }
 
     /**
-     * The node is new, because the garbage of other tests can lower the limit for the data. The data leaves 22 MB, and
-     * scripts could otherwise have 33 MB. A script is measured every 5 MB, so this one takes 30.
+     * The data leaves 22 MB, and scripts could otherwise have 33 MB. A script is measured every 5 MB, so this one takes
+     * 30.
      */
     @Test
     void aScriptGetsOnlyTheMemoryThatTheDataLeaves() {
-        try (ServerProcess full = RondoNodes.plainWithHeap("128m");
-                RespConnection writer = full.connect(TIMEOUT_MS)) {
-            for (int i = 0; i < 1020; i++) {
-                assertEquals(Reply.status("OK"), writer.command("SET", "k" + i, VALUE));
-            }
-            String hoard = "local t = {} for i = 1, 500 do t[i] = ARGV[1] .. i end return #t";
-            String reply = writer.command("EVAL", hoard, "0", VALUE).toString();
-            assertTrue(reply.contains("not enough memory"), reply);
-            String effects = "while true do redis.call('EXPIRE', 'k0', 1000) end";
-            assertTrue(writer.command("EVAL", effects, "0").toString().startsWith("-OOM"));
-            assertFalse(full.output().contains("OutOfMemoryError"), full::tail);
+        for (int i = 0; i < 1020; i++) {
+            assertEquals(Reply.status("OK"), client.command("SET", "k" + i, VALUE));
         }
+        String hoard = "local t = {} for i = 1, 500 do t[i] = ARGV[1] .. i end return #t";
+        String reply = client.command("EVAL", hoard, "0", VALUE).toString();
+        assertTrue(reply.contains("not enough memory"), reply);
+        String effects = "while true do redis.call('EXPIRE', 'k0', 1000) end";
+        assertTrue(client.command("EVAL", effects, "0").toString().startsWith("-OOM"));
     }
 
     @Test

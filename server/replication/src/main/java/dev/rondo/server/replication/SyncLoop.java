@@ -8,7 +8,6 @@ import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.Worker;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.replication.fullsync.FullSync;
 import dev.rondo.server.replication.fullsync.FullSyncSender;
 import dev.rondo.server.replication.handover.HandoverReceiver;
 import dev.rondo.server.replication.handover.HandoverSender;
@@ -135,20 +134,15 @@ final class SyncLoop implements AutoCloseable {
             if (stream != null) {
                 log.debug("{} asks for {} slots", from.hex(), requests.size());
                 for (SyncRequest request : requests) {
-                    fullSyncs.add(keyspace.slot(request.slot()), stream, request);
+                    int slot = request.slot();
+                    fullSyncs.add(
+                            keyspace.slot(slot),
+                            stream,
+                            request,
+                            () -> table.get().isOwner(from, slot));
                 }
             }
         });
-    }
-
-    /**
-     * Whether the peer is leaving and does not own the slot of a full sync. Any other peer may have asked because of a
-     * table that this node does not know yet.
-     */
-    private boolean isUnneeded(FullSync sync) {
-        SlotTable now = table.get();
-        Member peer = now.member(sync.stream.peer());
-        return peer != null && peer.weight() == 0 && !now.isOwner(peer.id(), sync.slot.index());
     }
 
     /** Syncs the (locked) slot before the others, because writes to it wait for a replica. */
@@ -186,7 +180,6 @@ final class SyncLoop implements AutoCloseable {
      */
     void tableChanged() {
         submit(() -> {
-            fullSyncs.dropUnneeded(this::isUnneeded);
             SlotTable now = table.get();
             for (int first = 0; first < SlotTable.SLOTS; first = now.runEnd(first)) {
                 Member newOwner = newOwner(now, first);

@@ -14,6 +14,7 @@ import dev.rondo.compat.checks.cluster.Port;
 import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.cluster.SimulatedCluster;
 import dev.rondo.compat.simulation.cluster.Simulation;
+import dev.rondo.compat.simulation.network.Impairment;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.keyspace.KeySlot;
@@ -89,7 +90,26 @@ public final class Cluster {
         return simulation.isolate(List.of(side));
     }
 
+    /** Cuts the link between two nodes. Returns what heals it. */
+    public Runnable cut(Machine one, Machine other) {
+        return simulation.impairBetween(List.of(one), List.of(other), Impairment.CUT);
+    }
+
     // ---- roles: the first node that runs must know them ----
+
+    /** The node that plans the slot tables. */
+    public Machine coordinator() {
+        List<Reply> fields = ask(others().get(0), "RONDO", "NODES").asList().stream()
+                .map(Reply::asList)
+                .filter(node -> valueOf("coordinator", node).asLong() == 1)
+                .findFirst()
+                .orElseThrow();
+        return node(machines.placeOf(valueOf("address", fields).asText()));
+    }
+
+    private static Reply valueOf(String name, List<Reply> fields) {
+        return fields.get(fields.indexOf(Reply.bulk(name)) + 1);
+    }
 
     /** The primary of a replicated server. */
     public Machine primary() {

@@ -7,17 +7,19 @@ import dev.rondo.server.replication.primary.InSyncReplicas;
 import dev.rondo.server.replication.protocol.SyncRequest;
 import dev.rondo.server.replication.stream.PeerStream;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The progress of one slot's full sync to one peer. Confined to the sync thread. */
 public final class FullSync {
-    /** How long a request waits for the slot table that makes this node the primary. The request may arrive first. */
+    /** How long a request waits until it {@link #isPlanned}. It may arrive before the slot table. */
     private static final long WAIT_FOR_TABLE_NS = 1_000_000_000;
 
     public final Slot slot;
     public final PeerStream stream;
     final SyncRequest request;
 
+    private final BooleanSupplier isPeerOwner;
     private final long askedAtNs;
     long cursor;
     long tombstone;
@@ -31,16 +33,26 @@ public final class FullSync {
 
     InSyncReplicas.@Nullable SlotSubscription subscription; // null until the full sync has begun
 
-    FullSync(Slot slot, PeerStream stream, SyncRequest request, long askedAtNs) {
+    /** @param isPeerOwner whether this node's newest table names the peer as an owner of the slot */
+    FullSync(Slot slot, PeerStream stream, SyncRequest request, BooleanSupplier isPeerOwner, long askedAtNs) {
         this.slot = slot;
         this.stream = stream;
         this.request = request;
+        this.isPeerOwner = isPeerOwner;
         this.askedAtNs = askedAtNs;
+    }
+
+    /**
+     * Whether the full sync may begin. The peer's own table is not enough. It may come from the other side of a split,
+     * which could then serve the slot too.
+     */
+    boolean isPlanned() {
+        return slot.isPrimary() && isPeerOwner.getAsBoolean();
     }
 
     /** Whether the full sync can continue, because it waits neither for the slot table nor for the end of a script. */
     boolean isDue(long nowNs) {
-        boolean isKnown = slot.isPrimary() || subscription != null || nowNs - askedAtNs > WAIT_FOR_TABLE_NS;
+        boolean isKnown = subscription != null || isPlanned() || nowNs - askedAtNs > WAIT_FOR_TABLE_NS;
         return isKnown && !slot.isOccupied();
     }
 

@@ -1,12 +1,9 @@
 package dev.rondo.server.replication.fullsync;
 
 import dev.rondo.server.keyspace.Slot;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,25 +75,7 @@ final class FullSyncQueue {
 
     /** Gives up all full syncs. */
     void dropAll() {
-        forEach(FullSync::drop);
-    }
-
-    /** Gives up and removes the full syncs that meet a condition. */
-    void dropIf(Predicate<FullSync> condition) {
-        List<FullSync> all = new ArrayList<>();
-        forEach(all::add);
-        for (FullSync sync : all) {
-            if (condition.test(sync)) {
-                remove(sync.slot);
-                sync.drop();
-            }
-        }
-    }
-
-    private void forEach(Consumer<FullSync> action) {
-        awaited.syncs.values().forEach(action);
-        active.syncs.values().forEach(action);
-        waiting.syncs.values().forEach(action);
+        List.of(awaited, active, waiting).forEach(line -> line.syncs.values().forEach(FullSync::drop));
     }
 
     /** Full syncs in the order of their arrival. */

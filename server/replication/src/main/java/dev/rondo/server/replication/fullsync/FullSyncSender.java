@@ -29,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -95,21 +96,20 @@ public final class FullSyncSender {
         return stream.heldBytes() > Math.min(HURRY_BYTES, stream.limitBytes() / URGENT_SHARE);
     }
 
-    /** Queues a request. It replaces an older request from the same peer for the same slot. */
-    public void add(Slot slot, PeerStream stream, SyncRequest request) {
+    /**
+     * Queues a request. It replaces an older request from the same peer for the same slot.
+     *
+     * @param isPeerOwner whether this node's newest table names the peer as an owner of the slot
+     */
+    public void add(Slot slot, PeerStream stream, SyncRequest request, BooleanSupplier isPeerOwner) {
         FullSyncQueue queue = byPeer.computeIfAbsent(stream, s -> new FullSyncQueue());
         FullSync old = queue.remove(slot);
         if (old != null) {
             old.drop();
         }
-        FullSync sync = new FullSync(slot, stream, request, settings.runtime().nanoTime());
+        FullSync sync = new FullSync(
+                slot, stream, request, isPeerOwner, settings.runtime().nanoTime());
         queue.add(sync, awaited.contains(slot));
-        count();
-    }
-
-    /** Gives up the full syncs that have not begun and that their peer no longer needs. */
-    public void dropUnneeded(Predicate<FullSync> isUnneeded) {
-        byPeer.values().forEach(queue -> queue.dropIf(sync -> sync.subscription == null && isUnneeded.test(sync)));
         count();
     }
 
@@ -217,7 +217,8 @@ public final class FullSyncSender {
             if (sync.slot.isOccupied()) {
                 return false; // a script is halfway through its changes, and their effects are still to come
             }
-            boolean over = !sync.slot.isPrimary() || send(sync);
+            boolean mayGoOn = sync.subscription == null ? sync.isPlanned() : sync.slot.isPrimary();
+            boolean over = !mayGoOn || send(sync);
             if (over) {
                 awaited.remove(sync.slot); // writes that still wait are reported again
             }

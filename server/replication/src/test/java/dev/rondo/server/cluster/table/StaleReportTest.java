@@ -114,21 +114,24 @@ class StaleReportTest {
     }
 
     @Test
-    void thePrimaryReportsAReplicaOnlyWhenItsOwnTableNamesIt() {
+    void aNodeGetsAReplicaOnlyWhenThePrimarysOwnTableNamesIt() {
         publish(move(), List.of(newReplica));
         settle();
-        assertTrue(newReplica.slotInventory().isInSync(SLOT));
+        assertFalse(newReplica.holds(SLOT, "early"));
         assertFalse(primary.slotInventory().isFollowedBy(Identity.of(newReplica.member), SLOT));
         publish(move(), all);
+        settle();
+        assertTrue(newReplica.slotInventory().isInSync(SLOT));
         assertTrue(primary.slotInventory().isFollowedBy(Identity.of(newReplica.member), SLOT));
     }
 
     /** A node can still ask for a copy after the primary has applied the last table. No further table ends the wait. */
     @Test
-    void writesDoNotWaitForALostCopyOfANodeThatIsNoOwner() {
+    void writesDoNotWaitForANodeThatIsNoOwner() {
         publish(move(), List.of(newReplica));
         settle();
-        assertEquals(State.CONFIRMED, outcome(breakStreamWithWrite("during")));
+        bus.cut(primary.id(), newReplica.id());
+        assertEquals(State.CONFIRMED, outcome(write("during")));
     }
 
     private SlotTable.Builder table(long epoch) {

@@ -20,7 +20,7 @@ final class FullSyncQueueTest {
     private final FullSyncQueue queue = new FullSyncQueue();
 
     private FullSync ask(int slot) {
-        FullSync copy = new FullSync(keyspace.slot(slot), null, null, 0);
+        FullSync copy = new FullSync(keyspace.slot(slot), null, null, () -> true, 0);
         queue.add(copy, false);
         return copy;
     }
@@ -99,7 +99,7 @@ final class FullSyncQueueTest {
     @Test
     void otherCopiesGoOnWhileNoActiveOneIsDue() {
         for (int slot = 0; slot < FullSyncQueue.MAX_ACTIVE; slot++) {
-            queue.addAgain(new FullSync(keyspace.slot(slot), null, null, 0), false);
+            queue.addAgain(new FullSync(keyspace.slot(slot), null, null, () -> true, 0), false);
         }
         FullSync other = ask(100);
         serve(other.slot);

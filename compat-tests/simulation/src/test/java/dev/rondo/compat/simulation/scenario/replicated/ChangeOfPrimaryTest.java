@@ -23,7 +23,6 @@ import dev.rondo.compat.checks.cluster.Form;
 import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.checks.cluster.Port;
 import dev.rondo.compat.simulation.cluster.Machine;
-import dev.rondo.compat.simulation.network.Impairment;
 import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.simulation.scenario.replay.PlantedBugs;
@@ -221,7 +220,7 @@ class ChangeOfPrimaryTest {
         start(Mode.RAFT);
         List<RespConnection> waiters = waitersAt(replica);
 
-        Runnable heal = group.simulation().impairBetween(List.of(replica), List.of(primary), Impairment.CUT);
+        Runnable heal = group.cut(replica, primary);
 
         waiters.forEach(ReplicatedServer::assertEndsWithoutReply);
         group.eventually(ofSeconds(10), () -> group.figure(primary, "blocked_clients") == 0);

@@ -14,6 +14,7 @@ import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,6 +75,38 @@ class CutOffNodeTest {
 
         assertEquals(integer(0), cluster.ask(owner, "EXISTS", key));
         assertEquals("Ready.", cluster.page(owner, "/ready").body());
+    }
+
+    /**
+     * The links break one after the other. So for a moment, the coordinator counts on a primary that it can't reach,
+     * and gives its slots another replica. With that replica, both sides of the split would acknowledge writes.
+     */
+    @Test
+    void aPrimaryGivesNoReplicaToANodeThatOnlyTheTableOfAnotherSideNames() {
+        Cluster cluster = scenario.sharded(Mode.REPLICA, 4);
+        Machine coordinator = cluster.coordinator();
+        Machine neighbour = cluster.others(coordinator).get(0);
+        Machine primary = cluster.others(coordinator).get(1);
+        Machine replica = cluster.others(coordinator).get(2);
+        List<String> keys = IntStream.range(0, 20)
+                .mapToObj(number -> cluster.keyOf(number + ":", primary, replica))
+                .toList();
+
+        List<Runnable> heal =
+                new ArrayList<>(List.of(cluster.cut(coordinator, replica), cluster.cut(neighbour, replica)));
+        cluster.sleep(Duration.ofMillis(1700));
+        heal.add(cluster.cut(coordinator, primary));
+        cluster.eventually(() -> cluster.figure(neighbour, "cluster_known_nodes") == 2);
+        heal.add(cluster.cut(neighbour, primary));
+        cluster.sleep(Duration.ofSeconds(5));
+
+        for (String key : keys) {
+            assertEquals(integer(1), cluster.ask(primary, "INCR", key));
+            assertError("CLUSTERDOWN", cluster.ask(neighbour, "INCR", key));
+        }
+        heal.forEach(Runnable::run);
+        cluster.awaitWhole();
+        keys.forEach(key -> assertEquals(bulk("1"), cluster.route("GET", key)));
     }
 
     /** Without RONDO LOCAL, the flush would not begin, because the node reaches no owner of some slots. */

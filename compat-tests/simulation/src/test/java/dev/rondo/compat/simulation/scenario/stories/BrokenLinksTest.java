@@ -11,7 +11,6 @@ import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.network.Impairment;
 import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
-import dev.rondo.compat.testkit.resp.Reply;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,13 +38,7 @@ class BrokenLinksTest {
     }
 
     private void findCoordinator() {
-        List<Reply> fields = cluster.ask(cluster.node(0), "RONDO", "NODES").asList().stream()
-                .map(Reply::asList)
-                .filter(node -> node.get(node.indexOf(bulk("coordinator")) + 1).asLong() == 1)
-                .findFirst()
-                .orElseThrow();
-        coordinator = cluster.node(cluster.machines()
-                .placeOf(fields.get(fields.indexOf(bulk("address")) + 1).asText()));
+        coordinator = cluster.coordinator();
         others = cluster.others(coordinator);
     }
 
@@ -73,7 +66,7 @@ class BrokenLinksTest {
 
     @Test
     void aBridgeWhoseMiddleCoordinatesStaysOneCluster() {
-        Runnable heal = cut(others.get(0), others.get(1));
+        Runnable heal = cluster.cut(others.get(0), others.get(1));
         cluster.sleep(ofSeconds(5));
 
         cluster.nodes().forEach(node -> assertEquals(3, members(node)));
@@ -83,7 +76,7 @@ class BrokenLinksTest {
 
     @Test
     void aBridgeWhoseEndCoordinatesServesEveryKeyAndHeals() {
-        Runnable heal = cut(coordinator, others.get(0));
+        Runnable heal = cluster.cut(coordinator, others.get(0));
         cluster.eventually(() -> seesTwo(coordinator) || seesTwo(others.get(0)));
 
         writeAll(coordinator, "during");
@@ -110,9 +103,9 @@ class BrokenLinksTest {
             Machine alone = others.get(round % 2);
             Machine replica = others.get(1 - round % 2);
             String key = cluster.keyOf("", coordinator, replica);
-            Runnable healFirst = cut(alone, coordinator);
+            Runnable healFirst = cluster.cut(alone, coordinator);
             cluster.sleep(ofMillis(1600)); // too short for an exclusion
-            Runnable healSecond = cut(alone, replica);
+            Runnable healSecond = cluster.cut(alone, replica);
             cluster.eventually(() -> members(alone) == 1 && seesTwo(coordinator) && seesTwo(replica));
 
             healFirst.run();
@@ -122,10 +115,6 @@ class BrokenLinksTest {
             cluster.awaitWhole();
             findCoordinator();
         }
-    }
-
-    private Runnable cut(Machine one, Machine other) {
-        return cluster.simulation().impairBetween(List.of(one), List.of(other), Impairment.CUT);
     }
 
     private long members(Machine node) {

@@ -60,6 +60,12 @@ final class GroupStats {
         return last != null && last.role() == RaftGroup.Role.LEADER;
     }
 
+    /** Whether this node knows the winner of a group's election. The winner serves only when it has loaded its keys. */
+    boolean hasLeader(int group) {
+        Sample last = stats.get(group);
+        return last != null && last.leader() != null;
+    }
+
     /** Whether this node has groups, and the entries of none of their leaders reach a majority. */
     boolean areAllBlocked() {
         return stats().findAny().isPresent() && stats().allMatch(each -> each.flow() == Flow.BLOCKED);

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,11 +144,9 @@ public final class RaftCluster implements Replicator {
             runtime.sleep(TimeUnit.MILLISECONDS.toNanos(10));
             if (runtime.nanoTime() - remindAtNs > 0) {
                 remindAtNs = runtime.nanoTime() + REMINDER_NS;
-                if (startup.host() != null) {
-                    log.warn(
-                            "{}: a majority of the nodes with their data must be there."
-                                    + " If their folders are lost, see rondo recover",
-                            parts.scheme.sentence("The group has no primary", "Not all slots have a leader"));
+                GroupHost running = startup.host();
+                if (running != null) {
+                    explainMissingLeaders(running.stats());
                     return; // this node may be able to serve the others
                 }
                 List<String> missingSeeds = founding.missingSeeds();
@@ -158,6 +157,21 @@ public final class RaftCluster implements Replicator {
                                 ? "none. Others may miss some, or a cluster still counts on this address"
                                 : String.join(", ", missingSeeds));
             }
+        }
+    }
+
+    /** A long replay must not look like a lost majority: the remedy for that can lose writes. */
+    private void explainMissingLeaders(GroupStats stats) {
+        List<List<NodeId>> groups = parts.peers.groups(PeerTable.SILENT_NS);
+        if (IntStream.range(0, groups.size())
+                .anyMatch(group -> groups.get(group).isEmpty() && stats.hasLeader(group))) {
+            log.info(parts.scheme.sentence(
+                    "The elected primary still loads its keys", "Some elected leaders still load their keys"));
+        } else {
+            log.warn(
+                    "{}: a majority of the nodes with their data must be there."
+                            + " If their folders are lost, see rondo recover",
+                    parts.scheme.sentence("The group has no primary", "Not all slots have a leader"));
         }
     }
 

@@ -98,8 +98,7 @@ public final class ReplicatedForm extends RaftForm {
 
     @Override
     void opened(GroupHost host) {
-        group.transferBy(() -> host.passOnAll(raft.peers));
-        host.switchBy(group::resign);
+        group.opened(host);
     }
 
     @Override

@@ -63,6 +63,7 @@ final class ReplicatedGroup implements Group {
 
     private final OffsetHistory offsets = new OffsetHistory();
     private volatile Runnable passOn = () -> {};
+    private volatile BooleanSupplier hasLeader = () -> false;
     private volatile int sentinelPort;
 
     /** The last report of a primary. It outlasts that primary. */
@@ -83,9 +84,11 @@ final class ReplicatedGroup implements Group {
         this.met = parts.members;
     }
 
-    /** @param action transfers the leadership, and waits for some time until another node has it */
-    void transferBy(Runnable action) {
-        passOn = action;
+    /** Called when this node has opened its log. */
+    void opened(GroupHost host) {
+        passOn = () -> host.passOnAll(peers);
+        hasLeader = () -> host.stats().hasLeader(GROUP);
+        host.switchBy(this::resign);
     }
 
     @Override
@@ -152,6 +155,11 @@ final class ReplicatedGroup implements Group {
     @Override
     public boolean hasQuorum() {
         return peers.alive(SILENT_NS).stream().filter(status.voters()::contains).count() >= quorum();
+    }
+
+    @Override
+    public boolean hasElected() {
+        return hasLeader.getAsBoolean();
     }
 
     private long inSyncReplicas() {
@@ -263,7 +271,7 @@ final class ReplicatedGroup implements Group {
     }
 
     /** Begins a switch because this node leaves, or its disk fails. */
-    void resign() {
+    private void resign() {
         primarySwitch.beginWhenRested();
     }
 

@@ -148,6 +148,8 @@ final class PrimaryRouter {
             reason = of.primary.address() + " can't be used (" + of.failure() + ")";
         } else if (isSwitching) {
             reason = "a switch is under way";
+        } else if (group.hasElected()) {
+            reason = "the elected node still loads its keys";
         } else {
             reason =
                     group.hasQuorum() ? "an election is under way" : "this node does not reach a majority of the group";

@@ -40,6 +40,9 @@ public interface Group {
     /** Whether a majority of the voters is up. */
     boolean hasQuorum();
 
+    /** Whether an election had a winner about a second ago. It becomes the primary when it has loaded its keys. */
+    boolean hasElected();
+
     /** Tells the other nodes where this one answers as a sentinel. */
     void announceSentinelPort(int port);
 

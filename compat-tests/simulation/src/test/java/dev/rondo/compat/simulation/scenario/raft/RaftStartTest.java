@@ -1,11 +1,13 @@
 package dev.rondo.compat.simulation.scenario.raft;
 
 import static dev.rondo.compat.simulation.scenario.Cluster.OK;
+import static dev.rondo.compat.simulation.scenario.Cluster.assertError;
 import static dev.rondo.compat.testkit.resp.Reply.bulk;
 import static dev.rondo.compat.testkit.resp.Reply.integer;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.compat.checks.cluster.Form;
@@ -17,6 +19,7 @@ import dev.rondo.compat.simulation.scenario.replay.PlantedBugs;
 import dev.rondo.server.bootstrap.TestHooks;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -64,6 +67,23 @@ class RaftStartTest {
 
         cluster.always(ofSeconds(4), () -> !hasApplied.get());
         assertEquals(bulk("hashtable"), cluster.route("OBJECT", "ENCODING", "h"));
+    }
+
+    @Test
+    void aLongReplayIsNotTakenForALostMajority() {
+        Cluster cluster = PlantedBugs.start(scenario, Form.REPLICATED, Mode.RAFT, 3);
+        IntStream.range(0, 45).forEach(write -> assertEquals(OK, cluster.route("BUG.SLOW", "n", "1")));
+        cluster.nodes().forEach(Machine::kill);
+
+        cluster.nodes().forEach(Machine::start);
+
+        cluster.eventually(() -> cluster.nodes().stream().allMatch(Machine::hasStarted));
+        for (Machine node : cluster.nodes()) {
+            assertError("LOADING No primary: the elected node still loads", cluster.ask(node, "PING"));
+            assertTrue(cluster.hasLogged(node, "The elected primary still loads its keys"));
+            assertFalse(cluster.hasLogged(node, "rondo recover"));
+        }
+        assertEquals(integer(45), cluster.route("BUG.SUM", "n"));
     }
 
     @Test

@@ -39,6 +39,7 @@ import java.util.function.Consumer;
  *   <li>{@code BUG.ADD key n} and {@code BUG.SUM key} are correct.
  *   <li>{@code BUG.THROW key n} adds. Its replay throws in the middle of its change.
  *   <li>{@code BUG.DIFFER key n} adds. Its replay adds too much, and reports no failure.
+ *   <li>{@code BUG.SLOW key n} adds. Its replay takes a second.
  *   <li>{@code BUG.ABORT key n} throws at the primary, after its change.
  *   <li>{@code BUG.MISNAME key} has the effect INCR. That fails for most keys, also in a tool without this type.
  *   <li>{@code BUG.COMPUTE} takes virtual time.
@@ -137,6 +138,12 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
                 write("bug.add", 3, PlantedBugs::add),
                 write("bug.throw", 3, call -> addWronglyInReplay(call, PlantedBugs::crash)),
                 write("bug.differ", 3, call -> addWronglyInReplay(call, () -> reportChange(call))),
+                write("bug.slow", 3, call -> {
+                    add(call);
+                    if (call.isApplying()) {
+                        compute(ofMillis(1000));
+                    }
+                }),
                 write("bug.abort", 3, call -> {
                     add(call);
                     crash();

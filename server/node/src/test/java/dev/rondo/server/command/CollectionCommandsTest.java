@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the comparison with redis-server cannot show of hashes and sets: chance, large counts and limits. */
+/** What the comparison with redis-server cannot show of collections: chance, large counts and limits. */
 class CollectionCommandsTest {
     private PlainNode node;
     private WireClient client;
@@ -136,6 +136,19 @@ class CollectionCommandsTest {
 
     private List<Object> encodings() {
         return List.of(call("OBJECT ENCODING h"), call("OBJECT ENCODING s"), call("OBJECT ENCODING i"));
+    }
+
+    @Test
+    void aListIsConvertedForAnElementThatFindsNoPlace() {
+        String large = "x".repeat(9000);
+        call("RPUSH inserted a");
+        call("RPUSH set a");
+        assertEquals(-1L, call("LINSERT inserted BEFORE missing " + large));
+        call("LSET set 1 " + large);
+        for (String key : List.of("inserted", "set")) {
+            assertEquals("quicklist", call("OBJECT ENCODING " + key));
+            assertEquals(List.of("a"), call("LRANGE " + key + " 0 -1"));
+        }
     }
 
     @Test

@@ -247,6 +247,7 @@ final class ListCommands {
         }
         ListValue list = (ListValue) entry.value();
         long index = fromHead(call.longArgument(2), list.size());
+        list.prepareFor(call.argument(3).length, 1, call.limits()); // as in Redis, also for a wrong index
         if (index < 0 || index >= list.size()) {
             throw new CommandException("ERR index out of range");
         }
@@ -289,6 +290,7 @@ final class ListCommands {
             return;
         }
         ListValue list = (ListValue) entry.value();
+        list.prepareFor(call.argument(4).length, 1, call.limits()); // as in Redis, also without the pivot
         long pivot = list.indexOf(call.argument(3));
         if (pivot < 0) {
             call.reply().integer(-1);

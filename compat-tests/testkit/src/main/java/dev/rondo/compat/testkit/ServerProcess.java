@@ -105,8 +105,19 @@ public final class ServerProcess implements AutoCloseable {
                 .start();
     }
 
-    /** Waits until the server answers PING. If it exits or does not answer in time, fails with its last output. */
+    /** Like {@link #expectPong}, but closes a server that fails. Its caller may not have a reference yet. */
     public ServerProcess awaitPong() {
+        try {
+            expectPong();
+            return this;
+        } catch (IllegalStateException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Waits until the server answers PING. If it exits or does not answer in time, fails with its last output. */
+    public void expectPong() {
         try {
             Awaitility.await()
                     .atMost(START_TIMEOUT)
@@ -114,12 +125,11 @@ public final class ServerProcess implements AutoCloseable {
                     .pollInterval(Duration.ofMillis(25))
                     .until(() -> !isAlive() || answersPing());
         } catch (ConditionTimeoutException e) {
-            throw startFailure(" does not answer PING", e);
+            throw new IllegalStateException(this + " does not answer PING" + tail(), e);
         }
         if (!isAlive()) {
-            throw startFailure(" ended while it started", null);
+            throw new IllegalStateException(this + " ended while it started" + tail());
         }
-        return this;
     }
 
     /** Waits until the process has ended by itself, and returns its exit code. */
@@ -326,12 +336,6 @@ public final class ServerProcess implements AutoCloseable {
     @Override
     public String toString() {
         return name + " on port " + port;
-    }
-
-    private IllegalStateException startFailure(String what, @Nullable Exception cause) {
-        IllegalStateException failure = new IllegalStateException(this + what + tail(), cause);
-        close();
-        return failure;
     }
 
     private void endWithJvm() {

@@ -184,7 +184,7 @@ public final class ChaosCluster implements ClusterUnderTest, AutoCloseable {
 
     /** Waits until the node answers. From then on, it is a member. */
     public void awaitPong(int place) {
-        process(place).awaitPong();
+        process(place).expectPong(); // if it fails, its threads and its log are still needed
         setMember(place, true);
     }
 

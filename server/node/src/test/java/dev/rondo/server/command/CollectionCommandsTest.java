@@ -139,6 +139,16 @@ class CollectionCommandsTest {
     }
 
     @Test
+    void manyArgumentsConvertASmallSetAlthoughNoMemberIsNew() {
+        call("ZADD z 1 a");
+        call("SADD s a");
+        assertEquals(0L, call("ZADD z" + " 1 a".repeat(129)));
+        assertEquals(0L, call("SADD s" + " a".repeat(129)));
+        assertEquals("skiplist", call("OBJECT ENCODING z"));
+        assertEquals("hashtable", call("OBJECT ENCODING s"));
+    }
+
+    @Test
     void aListIsConvertedForAnElementThatFindsNoPlace() {
         String large = "x".repeat(9000);
         call("RPUSH inserted a");

@@ -92,7 +92,9 @@ final class SetCommands {
                         SetValue.class,
                         () -> SetValue.expecting(call.argument(2), members, call.limits()));
         SetValue set = (SetValue) entry.value();
-        set.expect(members, call.limits());
+        if (set.expect(members, call.limits())) {
+            call.keys().changedQuietly(entry); // it takes more memory, even if no member is new
+        }
         int added = 0;
         for (int i = 2; i < call.count(); i++) {
             if (set.add(call.argument(i), call.limits())) {

@@ -78,12 +78,15 @@ public final class SetValue extends Value implements Sortable {
 
     /**
      * Changes to the encoding of large sets at once if {@code members} members are about to be added and this is too
-     * many.
+     * many. Returns whether it has changed.
      */
-    public void expect(long members, Limits limits) {
-        if (integers != null && members > limits.intsetEntries() || pack != null && members > limits.setEntries()) {
+    public boolean expect(long members, Limits limits) {
+        boolean isTooMany =
+                integers != null && members > limits.intsetEntries() || pack != null && members > limits.setEntries();
+        if (isTooMany) {
             toTable();
         }
+        return isTooMany;
     }
 
     @Override

@@ -125,6 +125,9 @@ public final class SortedSetCommands {
         SortedSetValue set = entry == null
                 ? SortedSetValue.expecting(arguments[options.end() + 1], scores.length, call.limits())
                 : valueOf(entry);
+        if (entry != null && set.expect(scores.length, call.limits())) {
+            call.keys().changedQuietly(entry); // it takes more memory, even if no member changes
+        }
         int added = 0;
         int updated = 0;
         for (int i = 0; i < scores.length; i++) {

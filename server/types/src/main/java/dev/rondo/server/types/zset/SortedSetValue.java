@@ -58,6 +58,18 @@ public final class SortedSetValue extends Value implements Sortable {
         this.members = members;
     }
 
+    /**
+     * Changes to the encoding of large sets at once if {@code added} members are about to be added and this is too
+     * many. Returns whether it has changed.
+     */
+    boolean expect(int added, Limits limits) {
+        boolean isTooMany = isPacked() && added > limits.zsetEntries();
+        if (isTooMany) {
+            index();
+        }
+        return isTooMany;
+    }
+
     @Override
     public DataType<?> type() {
         return SortedSetType.ZSET;

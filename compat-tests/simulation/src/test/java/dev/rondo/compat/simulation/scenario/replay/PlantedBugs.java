@@ -2,6 +2,7 @@ package dev.rondo.compat.simulation.scenario.replay;
 
 import static dev.rondo.server.command.CommandSpec.command;
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.compat.checks.cluster.Form;
@@ -141,7 +142,7 @@ public enum PlantedBugs implements TypeDefinition<PlantedBugs.Sum> {
                 write("bug.slow", 3, call -> {
                     add(call);
                     if (call.isApplying()) {
-                        compute(ofMillis(1000));
+                        compute(ofSeconds(1));
                     }
                 }),
                 write("bug.abort", 3, call -> {

@@ -11,7 +11,9 @@ public final class BlockTimeout {
     public static final int ABSENT = -1;
 
     private static final Pattern MILLISECONDS = Pattern.compile("[1-9]\\d{0,14}");
-    private static final Pattern SECONDS = Pattern.compile("\\d{1,12}(\\.\\d{1,20})?");
+    private static final Pattern SECONDS =
+            Pattern.compile("\\+?(\\d{1,12}(\\.\\d{0,20})?|\\.\\d{1,20})([eE][+-]?\\d{1,2})?");
+    private static final BigDecimal MAX_SHORTENED_MS = BigDecimal.TEN.pow(15);
 
     private final ToIntFunction<byte[][]> finder;
     private final boolean isInSeconds;
@@ -36,13 +38,14 @@ public final class BlockTimeout {
         return finder.applyAsInt(arguments) != ABSENT;
     }
 
-    /** Returns the request with the rest of its timeout. A timeout stays if it is 0 or no plain decimal number. */
+    /** Returns the request with the rest of its timeout. A timeout stays if it is 0, huge or no decimal number. */
     public byte[][] shortened(byte[][] arguments, long waitedMs) {
         int index = finder.applyAsInt(arguments);
         String text = index == ABSENT ? "" : Ascii.string(arguments[index]);
-        boolean isPlain = (isInSeconds ? SECONDS : MILLISECONDS).matcher(text).matches();
+        boolean isDecimal = (isInSeconds ? SECONDS : MILLISECONDS).matcher(text).matches();
         int scale = isInSeconds ? 3 : 0;
-        long timeoutMs = isPlain ? new BigDecimal(text).movePointRight(scale).longValue() : 0;
+        BigDecimal exactMs = isDecimal ? new BigDecimal(text).movePointRight(scale) : BigDecimal.ZERO;
+        long timeoutMs = exactMs.compareTo(MAX_SHORTENED_MS) > 0 ? 0 : exactMs.longValue();
         if (timeoutMs == 0) {
             return arguments;
         }

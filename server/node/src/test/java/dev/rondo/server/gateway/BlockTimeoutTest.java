@@ -17,6 +17,9 @@ class BlockTimeoutTest {
     @CsvSource({
         "BLPOP 7 %s, 2, 0.500",
         "BLPOP 7 %s, 1.5, 0.001",
+        "BLPOP 7 %s, .5, 0.001",
+        "BLPOP 7 %s, 1.0E2, 98.500",
+        "BLPOP 7 %s, 1e99, 1e99",
         "BLPOP 7 %s, 0.0, 0.0",
         "BLPOP 7 %s, -1, -1",
         "BZMPOP %s 1 a MIN COUNT 5, 10, 8.500",

@@ -6,6 +6,7 @@ import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.server.consensus.placement.SlotGroups;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Metrics;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -24,6 +25,7 @@ final class GroupStats {
             long lag,
             long logBytes,
             @Nullable MemberId leader,
+            boolean isLed,
             Flow flow,
             boolean hasFaultyLinks) {
         static Sample of(RaftGroup raft, boolean hasFaultyLinks) {
@@ -34,6 +36,7 @@ final class GroupStats {
                     raft.lag(),
                     raft.logBytes(),
                     raft.leader(),
+                    raft.isLed(),
                     raft.flow(),
                     hasFaultyLinks && raft.isOnProbation());
         }
@@ -60,10 +63,16 @@ final class GroupStats {
         return last != null && last.role() == RaftGroup.Role.LEADER;
     }
 
-    /** Whether this node knows the winner of a group's election. The winner serves only when it has loaded its keys. */
+    /** Whether this node hears the winner of a group's election. The winner serves only when it has loaded its keys. */
     boolean hasLeader(int group) {
         Sample last = stats.get(group);
-        return last != null && last.leader() != null;
+        return last != null && last.isLed();
+    }
+
+    /** Whether this node is a member of some of these groups, and each of those {@link #hasLeader}. */
+    boolean haveLeaders(IntStream groups) {
+        List<Sample> own = groups.mapToObj(stats::get).filter(Objects::nonNull).toList();
+        return !own.isEmpty() && own.stream().allMatch(Sample::isLed);
     }
 
     /** Whether this node has groups, and the entries of none of their leaders reach a majority. */

@@ -163,8 +163,9 @@ public final class RaftCluster implements Replicator {
     /** A long replay must not look like a lost majority: the remedy for that can lose writes. */
     private void explainMissingLeaders(GroupStats stats) {
         List<List<NodeId>> groups = parts.peers.groups(PeerTable.SILENT_NS);
-        if (IntStream.range(0, groups.size())
-                .anyMatch(group -> groups.get(group).isEmpty() && stats.hasLeader(group))) {
+        IntStream unserved = IntStream.range(0, groups.size())
+                .filter(group -> groups.get(group).isEmpty());
+        if (stats.haveLeaders(unserved)) {
             log.info(parts.scheme.sentence(
                     "The elected primary still loads its keys", "Some elected leaders still load their keys"));
         } else {

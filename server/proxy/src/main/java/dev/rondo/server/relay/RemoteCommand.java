@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends one request to another node, over a link of its own. Confined to the event loop of its client. */
+/** Sends one request to another node, over a stream of its own. Confined to the event loop of its client. */
 public final class RemoteCommand implements Upstream.Events {
     private static final int MAX_REPLY_BYTES = 64 << 20;
 

@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * The part of a file system that the WAL needs. A test can put one in its place that loses what was not forced to disk.
- * All methods may block. Used by one thread at a time. {@code toString} names the folder in messages.
+ * All methods may block. Used by one thread at a time, while another one may delete files and force the folder.
+ * {@code toString} names the folder in messages.
  */
 interface WalFolder {
     /** The names of the files. */

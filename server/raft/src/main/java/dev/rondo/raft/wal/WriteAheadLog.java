@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class WriteAheadLog implements GroupStore {
     private final int segmentBytes;
     private final RandomGenerator random;
     private final WalIndex index;
+    private final SegmentDeleter deleter;
     private final LongAdder fsyncs = new LongAdder();
     private final LongAdder fsyncNs = new LongAdder();
     private SegmentWriter writer;
@@ -59,6 +61,7 @@ public final class WriteAheadLog implements GroupStore {
             WalFolder folder,
             int segmentBytes,
             RandomGenerator random,
+            Executor deletions,
             WalRecovery found,
             SegmentHeader header)
             throws IOException {
@@ -67,6 +70,7 @@ public final class WriteAheadLog implements GroupStore {
         this.segmentBytes = segmentBytes;
         this.random = random;
         this.index = found.index();
+        this.deleter = new SegmentDeleter(folder, deletions);
         this.stored = found.groups(false);
         index.groups().keySet().forEach(this::publishSize);
         this.writer = SegmentWriter.create(folder, header, segmentBytes / STEPS_PER_SEGMENT);
@@ -90,11 +94,18 @@ public final class WriteAheadLog implements GroupStore {
             throws IOException {
         WalFolder files = new RetryingFolder(DiskFolder.open(folder), retry);
         int segmentBytes = runtime.limit("wal-segment-bytes", SEGMENT_BYTES, 4096);
-        return open(runtime, files, cluster, node, segmentBytes, runtime.secureRandom());
+        Executor deletions = task -> runtime.spawn("raft-log-delete", task);
+        return open(runtime, files, cluster, node, segmentBytes, runtime.secureRandom(), deletions);
     }
 
     static WriteAheadLog open(
-            NodeRuntime runtime, WalFolder folder, String cluster, long node, int segmentBytes, RandomGenerator random)
+            NodeRuntime runtime,
+            WalFolder folder,
+            String cluster,
+            long node,
+            int segmentBytes,
+            RandomGenerator random,
+            Executor deletions)
             throws IOException {
         WalRecovery found = WalRecovery.read(folder);
         SegmentHeader newest = found.newest();
@@ -106,12 +117,13 @@ public final class WriteAheadLog implements GroupStore {
                     + " of cluster " + cluster);
         }
         SegmentHeader next = new SegmentHeader(identity, found.end(), random.nextLong());
-        WriteAheadLog log = new WriteAheadLog(runtime, folder, segmentBytes, random, found, next);
+        WriteAheadLog log = new WriteAheadLog(runtime, folder, segmentBytes, random, deletions, found, next);
         try {
             log.beginSegment(newest);
             log.sync();
             return log;
         } catch (IOException | RuntimeException e) {
+            runtime.join(log.deleter.stop());
             log.writer.close();
             throw e;
         }
@@ -159,10 +171,10 @@ public final class WriteAheadLog implements GroupStore {
         sizes.compute(group, (same, old) -> places == null ? null : new Size(places.entries(), places.bytes()));
     }
 
-    /** The groups whose checkpoints would free all segments but the newest. */
+    /** The groups whose checkpoints would free all segments but the newest; none while segments are deleted. */
     public List<Integer> groupsInOldSegments() {
         long newest = writer.header().start();
-        return index.segments().size() == 1
+        return index.segments().size() == 1 || deleter.isBusy()
                 ? List.of()
                 : index.groups().entrySet().stream()
                         .filter(each -> each.getValue().hasEntryBefore(newest))
@@ -260,10 +272,10 @@ public final class WriteAheadLog implements GroupStore {
 
         while (index.segments().size() > 1 && index.oldest().liveBytes == 0) {
             closeOldest();
-            folder.delete(Segment.fileName(index.oldest().start));
-            folder.force(); // a later segment must not disappear before an earlier one
+            deleter.add(index.oldest());
             index.removeOldest();
         }
+        deleter.check();
     }
 
     // ---- segments ----
@@ -344,6 +356,7 @@ public final class WriteAheadLog implements GroupStore {
                 writer.sync();
             }
         } finally {
+            runtime.join(deleter.stop());
             writer.close();
             closeOldest();
         }

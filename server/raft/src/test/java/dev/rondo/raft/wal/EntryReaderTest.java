@@ -28,7 +28,13 @@ class EntryReaderTest {
 
     private WriteAheadLog open() throws IOException {
         return WriteAheadLog.open(
-                NodeRuntime.system(), DiskFolder.open(folder), "cluster", 7, SEGMENT_BYTES, new Random(1));
+                NodeRuntime.system(),
+                DiskFolder.open(folder),
+                "cluster",
+                7,
+                SEGMENT_BYTES,
+                new Random(1),
+                Runnable::run);
     }
 
     private WriteAheadLog filled() throws IOException {

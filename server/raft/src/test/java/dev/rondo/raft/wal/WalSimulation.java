@@ -91,8 +91,8 @@ final class WalSimulation {
                 folder.failAfter(1 + random.nextInt(12));
             }
             try {
-                WriteAheadLog log =
-                        WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random);
+                WriteAheadLog log = WriteAheadLog.open(
+                        NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random, Runnable::run);
                 check(log, possible);
                 restarts++;
                 return log;

@@ -31,7 +31,8 @@ class WriteAheadLogDamageTest {
     private WriteAheadLog log;
 
     private static WriteAheadLog open(SimulatedFolder folder) throws IOException {
-        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, new Random(1));
+        return WriteAheadLog.open(
+                NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, new Random(1), Runnable::run);
     }
 
     @BeforeEach

@@ -15,9 +15,11 @@ import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -32,7 +34,7 @@ class WriteAheadLogTest {
     private final SimulatedFolder folder = new SimulatedFolder();
 
     private WriteAheadLog open() throws IOException {
-        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random);
+        return WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random, Runnable::run);
     }
 
     private static List<GroupStore.Change> entries(int group, int from, int to) {
@@ -90,23 +92,33 @@ class WriteAheadLogTest {
         open().close();
         IOException node = assertThrows(
                 IOException.class,
-                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 8, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(
+                        NodeRuntime.system(), folder, "cluster", 8, SEGMENT_BYTES, random, Runnable::run));
         assertEquals(
                 "The Raft log in simulated belongs to node 7 of cluster cluster, not to node 8 of cluster cluster",
                 node.getMessage());
         assertThrows(
                 IOException.class,
-                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "other", 7, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(
+                        NodeRuntime.system(), folder, "other", 7, SEGMENT_BYTES, random, Runnable::run));
         open().close();
     }
 
     @Test
     void theIdOfAClusterHasALimit() throws IOException {
-        WriteAheadLog.open(NodeRuntime.system(), new SimulatedFolder(), "x".repeat(256), 7, SEGMENT_BYTES, random)
+        WriteAheadLog.open(
+                        NodeRuntime.system(),
+                        new SimulatedFolder(),
+                        "x".repeat(256),
+                        7,
+                        SEGMENT_BYTES,
+                        random,
+                        Runnable::run)
                 .close();
         assertThrows(
                 IllegalArgumentException.class,
-                () -> WriteAheadLog.open(NodeRuntime.system(), folder, "x".repeat(257), 7, SEGMENT_BYTES, random));
+                () -> WriteAheadLog.open(
+                        NodeRuntime.system(), folder, "x".repeat(257), 7, SEGMENT_BYTES, random, Runnable::run));
         assertEquals(List.of(), folder.names());
     }
 
@@ -142,7 +154,8 @@ class WriteAheadLogTest {
 
     @Test
     void onlySmallWritesGetZerosAheadOfThem() throws IOException {
-        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, 64 << 20, random);
+        WriteAheadLog log =
+                WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, 64 << 20, random, Runnable::run);
         log.write(List.of(founded(1)));
         long grown = folder.sizeBytes();
         log.write(entries(1, 1, 3));
@@ -234,9 +247,10 @@ class WriteAheadLogTest {
             folder.capacity(room[0]);
             return true;
         });
-        WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, SEGMENT_BYTES, random)
+        WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, SEGMENT_BYTES, random, Runnable::run)
                 .write(List.of(founded(1)));
-        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, SEGMENT_BYTES, random);
+        WriteAheadLog log =
+                WriteAheadLog.open(NodeRuntime.system(), tight, "cluster", 7, SEGMENT_BYTES, random, Runnable::run);
         for (int i = 1; i <= 300; i++) {
             log.write(entries(1, i, i));
         }
@@ -253,10 +267,52 @@ class WriteAheadLogTest {
             folder.heal();
             return true;
         });
-        WriteAheadLog log = WriteAheadLog.open(NodeRuntime.system(), healing, "cluster", 7, 1 << 20, random);
+        WriteAheadLog log =
+                WriteAheadLog.open(NodeRuntime.system(), healing, "cluster", 7, 1 << 20, random, Runnable::run);
         folder.failAfter(2); // the force after the write
 
         assertThrows(IOException.class, () -> log.write(List.of(founded(1))));
+    }
+
+    /** Returns a WAL in which a checkpoint has just freed several segments. Their deletions wait in the queue. */
+    private WriteAheadLog withFreedSegments(Queue<Runnable> deletions) throws IOException {
+        WriteAheadLog log =
+                WriteAheadLog.open(NodeRuntime.system(), folder, "cluster", 7, SEGMENT_BYTES, random, deletions::add);
+        log.write(List.of(founded(1)));
+        for (int from = 1; from < 900; from += 300) {
+            log.write(entries(1, from, from + 299));
+        }
+        log.write(List.of(checkpoint(1, 900)));
+        return log;
+    }
+
+    @Test
+    void writesDoNotWaitForTheDeletionOfSegments() throws IOException {
+        Queue<Runnable> deletions = new ArrayDeque<>();
+        WriteAheadLog log = withFreedSegments(deletions);
+        log.write(entries(1, 901, 901));
+
+        List<String> names = folder.names().stream().sorted().toList();
+        assertEquals(4, names.size());
+        for (int deleted = 1; deleted < names.size(); deleted++) {
+            assertEquals(1, deletions.size());
+            deletions.remove().run();
+            assertEquals(Set.copyOf(names.subList(deleted, names.size())), Set.copyOf(folder.names()));
+        }
+        log.close();
+        assertEquals(901, reopen().get(1).lastIndex());
+    }
+
+    @Test
+    void aFailedDeletionEndsTheLogWithoutAGap() throws IOException {
+        Queue<Runnable> deletions = new ArrayDeque<>();
+        WriteAheadLog log = withFreedSegments(deletions);
+        folder.failAfter(0);
+
+        deletions.remove().run();
+
+        assertTrue(deletions.isEmpty());
+        assertThrows(IOException.class, () -> log.write(entries(1, 901, 901)));
     }
 
     @Test
@@ -286,7 +342,8 @@ class WriteAheadLogTest {
     void theRemainsOfADeletedFileAreNotRead() throws IOException {
         open().close();
         SimulatedFolder deleted = folder.copy();
-        WriteAheadLog old = WriteAheadLog.open(NodeRuntime.system(), deleted, "cluster", 7, SEGMENT_BYTES, random);
+        WriteAheadLog old =
+                WriteAheadLog.open(NodeRuntime.system(), deleted, "cluster", 7, SEGMENT_BYTES, random, Runnable::run);
         old.write(List.of(founded(1)));
         old.write(List.of(entry(1, 1, "old")));
         old.write(List.of(entry(1, 2, "old")));
@@ -342,7 +399,8 @@ class WriteAheadLogTest {
             damaged.delete(name);
             CorruptWalException refusal = assertThrows(
                     CorruptWalException.class,
-                    () -> WriteAheadLog.open(NodeRuntime.system(), damaged, "cluster", 7, SEGMENT_BYTES, random));
+                    () -> WriteAheadLog.open(
+                            NodeRuntime.system(), damaged, "cluster", 7, SEGMENT_BYTES, random, Runnable::run));
             assertTrue(refusal.getMessage().contains("new member"), refusal.getMessage());
         }
     }

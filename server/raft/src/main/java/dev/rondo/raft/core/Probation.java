@@ -45,6 +45,11 @@ final class Probation {
         }
     }
 
+    /** The links may have healed, so the next tick sends probes. */
+    void makeProbeDue() {
+        ticksToProbe = 0;
+    }
+
     void answered(Message.ProbeAnswer answer) {
         if (answer.term() == term) {
             reached.add(answer.from());

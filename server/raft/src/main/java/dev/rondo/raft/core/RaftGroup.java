@@ -661,6 +661,7 @@ public final class RaftGroup {
         }
         if (leader == null && probation != null) { // a new leader must know it before the first acknowledgement
             outbox.sendWhenStored(new Message.HeartbeatAnswer(self, fromLeader.from(), term(), 0, intake, true));
+            probation.makeProbeDue();
         }
         if (leader == null) { // short timeouts win elections, so without a new draw, the long ones would remain
             restartTimer();

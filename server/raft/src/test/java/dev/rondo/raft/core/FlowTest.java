@@ -169,6 +169,23 @@ class FlowTest {
         assertFalse(group.group(leader(group)).hasCaughtUp(id(3)));
     }
 
+    /** Until then, the node says that it is not ready, although it serves. The cuts end at all times between probes. */
+    @Test
+    void aProbationEndsAsSoonAsACutHasHealed() {
+        for (int furtherTicks = 0; furtherTicks < OPTIONS.electionTicks(); furtherTicks++) {
+            Schedule group = ledBy3(Schedule.intact());
+            group.lose(message -> message.from().equals(id(3)) || message.to().equals(id(3)));
+            group.member(3).propose(LARGE);
+            group.live(FAILOVER_TICKS + furtherTicks);
+            assertTrue(group.group(3).isOnProbation());
+
+            group.lose(message -> false);
+            group.live(OPTIONS.heartbeatTicks() + 2);
+
+            assertFalse(group.group(3).isOnProbation(), "after " + furtherTicks + " further ticks");
+        }
+    }
+
     @Test
     void aMemberOnProbationLeadsIfNobodyElseCan() {
         Schedule group = ledBy3(Schedule.intact());

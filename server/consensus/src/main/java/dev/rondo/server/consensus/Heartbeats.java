@@ -71,6 +71,7 @@ final class Heartbeats {
         NodeDetails.Builder details = NodeDetails.newBuilder()
                 .setStarting(isStarting)
                 .setRetiring(isRetiring)
+                .setLoading(form.data().isLoading())
                 .setPlacement(plans.status()
                         .setBringsData(host == null && founding.bringsData())
                         .setAwaitsSeeds(host == null && !founding.missingSeeds().isEmpty()));

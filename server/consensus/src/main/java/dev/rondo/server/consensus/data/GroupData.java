@@ -89,6 +89,11 @@ public final class GroupData {
         return loaded;
     }
 
+    /** Whether this node loads the keys of any group, from a checkpoint or from the log after it. */
+    public boolean isLoading() {
+        return groups.stream().anyMatch(GroupStateMachine::isLoading);
+    }
+
     /** The memory that the keys of a group take. */
     public long bytes(int group) {
         return state(group).keys().bytes();

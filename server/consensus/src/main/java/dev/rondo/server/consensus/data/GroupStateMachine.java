@@ -61,6 +61,7 @@ final class GroupStateMachine {
     private long coveredIndex;
 
     private volatile boolean isBehind;
+    private volatile boolean isLoading;
 
     // The fields below belong to the raft thread.
     private CompletableFuture<?> lastTask = CompletableFuture.completedFuture(null);
@@ -250,6 +251,8 @@ final class GroupStateMachine {
         busyTicks = lastTask == taskAtTick && !lastTask.isDone() ? busyTicks + 1 : 0;
         isBehind = busyTicks >= MAX_BUSY_TICKS;
         taskAtTick = lastTask;
+        KeysState now = log.state();
+        isLoading = (now == KeysState.LOADING || now == KeysState.REPLAYING) && (leader != null || !lastTask.isDone());
         RepairReceiver repair = state.repair();
         repair.tick();
         if (log.contents() == GroupLog.Contents.INVALID) {
@@ -322,6 +325,11 @@ final class GroupStateMachine {
         return (now == KeysState.REPLICA || now == KeysState.PRIMARY)
                 && !state.repair().isNeeded()
                 && !isBehind;
+    }
+
+    /** Whether this node was loading the keys at the last tick. A replay that only waits for a leader is no work. */
+    boolean isLoading() {
+        return isLoading;
     }
 
     /** The number of records that this node has made as the primary, and rolled back. */

@@ -343,11 +343,17 @@ public final class PeerTable {
 
     /**
      * As {@link #ready}, without nodes that have just returned from a silence. Such a node may not know yet that it has
-     * lost its groups, and that it must load their states again.
+     * lost its groups, and that it must load their states again. Also without nodes that load any group. They are too
+     * busy to win an election in time.
      */
     public synchronized List<MemberId> steady(int group, long maxAgeNs) {
         long nowNs = nanoTime.getAsLong();
-        return members(group, maxAgeNs, last -> last.heartbeat.isReady(group) && nowNs - last.recoveredNs >= 0);
+        return members(
+                group,
+                maxAgeNs,
+                last -> last.heartbeat.isReady(group)
+                        && !last.heartbeat.details().getLoading()
+                        && nowNs - last.recoveredNs >= 0);
     }
 
     /** The node of a member; null if it was never heard. */

@@ -96,6 +96,25 @@ class RaftLeadersTest {
         assertEquals(ended, cluster.figure(follower, "raft_leaderships_ended"));
     }
 
+    /** On a real machine, the load leaves so little time for elections that handovers fail, and clients get errors. */
+    @Test
+    void aRestartedNodeGetsNoLeadershipUntilItHasLoadedAllGroups() {
+        Cluster cluster = withSlowReplays();
+        assertEquals(OK, cluster.route("SET", "k", "slow"));
+        Machine restarted = cluster.node(0);
+        restarted.stop();
+        cluster.eventually(() -> !restarted.isAlive());
+        slow.add(restarted);
+
+        restarted.start();
+        cluster.eventually(restarted::hasStarted);
+        cluster.sleep(ofSeconds(4));
+        assertEquals(0, RaftGroups.ledBy(cluster, restarted));
+
+        slow.clear();
+        RaftGroups.awaitBalance(cluster);
+    }
+
     /** A leader stops while both followers apply a slow change. One of them leads, but the other one is done first. */
     @Test
     void aLeaderWhoseStateIsBehindPassesTheGroupOn() {

@@ -59,13 +59,9 @@ public final class Keyspace {
         contents.beforeLeaving = action;
     }
 
-    /** The indexes of the slots that this node serves, as a new set. Takes no lock. */
+    /** The slots that this node serves, with those that just come or go, as a new set. Takes no lock. */
     public BitSet servedSlots() {
-        BitSet served = new BitSet(KeySlot.SLOTS);
-        for (Slot slot : slots) {
-            served.set(slot.index(), slot.isServed());
-        }
-        return served;
+        return contents.served.copy();
     }
 
     /** The types that keys can have. */

@@ -191,10 +191,15 @@ public final class Slot extends ReservableLock {
             publishSize();
         }
         boolean wasServed = isServed();
-        if (wasServed && newRole != Role.PRIMARY && newRole != Role.PARKED) {
+        if (newRole == Role.PRIMARY || newRole == Role.PARKED) {
+            contents.served.add(index()); // before the role, so that the set never lacks a served slot
+        } else if (wasServed) {
             contents.beforeLeaving.accept(index());
         }
         role = newRole;
+        if (!isServed()) {
+            contents.served.remove(index());
+        }
         if (isServed() != wasServed) {
             listeners.tellWatchers(key -> true); // only the primary sees every change in time
             memory.usage().roleChanged(!wasServed, bytes);

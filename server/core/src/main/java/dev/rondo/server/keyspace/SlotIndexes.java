@@ -3,10 +3,11 @@ package dev.rondo.server.keyspace;
 import java.util.function.IntConsumer;
 
 /**
- * Which slots of a keyspace have keys, expiries, deletions or tracked keys. The slots report this themselves.
- * Thread-safe.
+ * Which slots of a keyspace are served, or have keys, expiries, deletions or tracked keys. The slots report this
+ * themselves. Thread-safe.
  */
 public final class SlotIndexes {
+    final SlotSet served = new SlotSet();
     final SlotSet keys = new SlotSet();
     final SlotSet expiries = new SlotSet();
     final SlotSet deletions = new SlotSet();
@@ -39,7 +40,8 @@ public final class SlotIndexes {
     /** Whether the sets and the keyCounts contain everything that the locked slot has. */
     boolean cover(Slot slot) {
         int index = slot.index();
-        return (slot.size() == 0 || keys.contains(index))
+        return slot.isServed() == served.contains(index)
+                && (slot.size() == 0 || keys.contains(index))
                 && (!slot.expiry().mayExpire()
                         || expiries.contains(index)
                                 && earliestExpiryMs[index] <= slot.expiry().earliestMs())

@@ -1,5 +1,6 @@
 package dev.rondo.server.keyspace;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -14,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Whoever gives a slot the property adds the slot under its lock. This costs one volatile read if the slot is
  *       already there.
- *   <li>Only a search removes slots, when it finds one without the property. So the set may contain too many
- *       slots, but never too few.
+ *   <li>Nobody has to remove a slot. A search does that when it finds one without the property. So the set may
+ *       contain too many slots, but never too few.
  * </ul>
  */
 public final class SlotSet {
@@ -28,6 +29,21 @@ public final class SlotSet {
             size.incrementAndGet();
             words.accumulateAndGet(slot / Long.SIZE, 1L << slot, (word, bit) -> word | bit);
         }
+    }
+
+    /** Removes a locked slot that has lost the property. */
+    void remove(int slot) {
+        if (contains(slot)) {
+            words.accumulateAndGet(slot / Long.SIZE, 1L << slot, (word, bit) -> word & ~bit);
+            size.decrementAndGet();
+        }
+    }
+
+    /** The slots that may have the property, as a new set. Looks at none of them. */
+    BitSet copy() {
+        long[] copy = new long[words.length()];
+        Arrays.setAll(copy, words::get);
+        return BitSet.valueOf(copy);
     }
 
     /** Whether the slot may have the property. */
@@ -79,9 +95,8 @@ public final class SlotSet {
     private void removeUnless(Predicate<Slot> hasProperty, Slot slot) {
         if (slot.tryLock()) {
             try {
-                if (contains(slot.index()) && !hasProperty.test(slot)) { // another search may have been faster
-                    words.accumulateAndGet(slot.index() / Long.SIZE, 1L << slot.index(), (word, bit) -> word & ~bit);
-                    size.decrementAndGet();
+                if (!hasProperty.test(slot)) {
+                    remove(slot.index());
                 }
             } finally {
                 slot.unlock();

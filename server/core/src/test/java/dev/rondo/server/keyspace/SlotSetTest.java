@@ -53,6 +53,21 @@ class SlotSetTest {
         assertNull(next(KeySlot.SLOTS));
     }
 
+    @Test
+    void theServedSlotsFollowTheRoles() {
+        for (Slot.Role from : Slot.Role.values()) {
+            for (Slot.Role to : Slot.Role.values()) {
+                Slot slot = keyspace.slot(64);
+                slot.locked(() -> {
+                    slot.become(from, true);
+                    slot.become(to, true);
+                });
+                assertEquals(
+                        slot.isServed() ? "{64}" : "{}", keyspace.servedSlots().toString(), from + ", " + to);
+            }
+        }
+    }
+
     /** The thread that holds the lock may give the slot the property again. */
     @Test
     void aLockedSlotIsNotRemoved() {

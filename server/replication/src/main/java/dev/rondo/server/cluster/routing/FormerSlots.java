@@ -26,6 +26,7 @@ public final class FormerSlots {
     private final LongSupplier nanoTime;
     private final LongSupplier timeoutNs;
     private final AtomicLongArray leftAtNs = new AtomicLongArray(KeySlot.SLOTS); // changed under the monitor of this
+    private final BitSet slots = new BitSet(); // those with a time; guarded by this
     private volatile int count;
     private volatile boolean hasClients;
 
@@ -58,6 +59,7 @@ public final class FormerSlots {
     /** Makes a slot a former one. Must be called before this node stops serving it. */
     public synchronized void leaves(int slot) {
         if (hasClients && timeoutNs() > 0 && leftAtNs.getAndSet(slot, nanoTime.getAsLong() | 1) == NEVER) {
+            slots.set(slot);
             count++;
         }
     }
@@ -65,9 +67,10 @@ public final class FormerSlots {
     /** Forgets the slots whose time is over. Must be called regularly. */
     public synchronized void expire() {
         long startNs = nanoTime.getAsLong() - timeoutNs();
-        for (int slot = 0; slot < KeySlot.SLOTS && count > 0; slot++) {
-            if (has(slot) && leftAtNs.get(slot) - startNs <= 0) {
+        for (int slot = slots.nextSetBit(0); slot >= 0; slot = slots.nextSetBit(slot + 1)) {
+            if (leftAtNs.get(slot) - startNs <= 0) {
                 leftAtNs.set(slot, NEVER);
+                slots.clear(slot);
                 count--;
             }
         }
@@ -88,12 +91,10 @@ public final class FormerSlots {
 
     /** These slots and those that this node serves, as a new set. It has a slot that is just leaving. */
     public BitSet withServed() {
-        BitSet slots = keyspace.servedSlots(); // first, since a slot becomes a former one before it leaves
-        for (int slot = 0; slot < KeySlot.SLOTS && count > 0; slot++) {
-            if (has(slot)) {
-                slots.set(slot);
-            }
+        BitSet all = keyspace.servedSlots(); // first, since a slot becomes a former one before it leaves
+        synchronized (this) {
+            all.or(slots);
         }
-        return slots;
+        return all;
     }
 }

@@ -73,30 +73,38 @@ public final class ByteTargets {
 
     public List<ByteTarget> all() {
         return List.of(
-                new ByteTarget("requests", ProtocolException.class, 1, RequestPieces::take),
-                new ByteTarget("commands", NoRefusal.class, 256, this::runCommands),
-                new ByteTarget("patterns", NoRefusal.class, 1, ByteTargets::match),
-                new ByteTarget("json", NoRefusal.class, 1024, new JsonTarget(commands)::take),
-                new ByteTarget("dumps", RdbFormatException.class, 16, this::restore),
-                new ByteTarget("filter-headers", NoRefusal.class, 64, this::loadFilter),
-                new ByteTarget("rdb-files", RdbFormatException.class, 16, input -> readFile("REDIS0012", input)),
-                new ByteTarget("valkey-files", RdbFormatException.class, 16, input -> readFile("VALKEY080", input)),
-                new ByteTarget(
-                        "function-dumps", FunctionPayload.FormatException.class, 1, ByteTargets::restoreFunctions),
-                new ByteTarget("code", SyntaxError.class, 16, ByteTargets::compile),
-                new ByteTarget("scripts", ScriptException.class, LOADING_MB, scripts::run),
-                new ByteTarget("hostile-scripts", NoRefusal.class, LOADING_MB, scripts::runHostile),
-                new ByteTarget("script-modules", NoRefusal.class, 256, scripts::callModule),
-                new ByteTarget("libraries", ScriptException.class, LOADING_MB, ByteTargets::loadLibrary),
-                new ByteTarget("rules", RuleException.class, 1, this::setUser),
-                new ByteTarget("user-files", RuleException.class, 1, this::readUsers),
-                new ByteTarget("config-files", ConfigException.class, 4, ByteTargets::configure),
+                target("requests", ProtocolException.class, 1, RequestPieces::take),
+                target("commands", NoRefusal.class, 256, this::runCommands),
+                target("patterns", NoRefusal.class, 1, ByteTargets::match),
+                target("json", NoRefusal.class, 1024, new JsonTarget(commands)::take),
+                target("dumps", RdbFormatException.class, 16, this::restore),
+                target("filter-headers", NoRefusal.class, 64, this::loadFilter),
+                target("rdb-files", RdbFormatException.class, 16, input -> readFile("REDIS0012", input)),
+                target("valkey-files", RdbFormatException.class, 16, input -> readFile("VALKEY080", input)),
+                target("function-dumps", FunctionPayload.FormatException.class, 1, ByteTargets::restoreFunctions),
+                target("code", SyntaxError.class, 16, ByteTargets::compile),
+                target("scripts", ScriptException.class, LOADING_MB, scripts::run),
+                target("hostile-scripts", NoRefusal.class, LOADING_MB, scripts::runHostile),
+                target("script-modules", NoRefusal.class, 256, scripts::callModule),
+                target("libraries", ScriptException.class, LOADING_MB, ByteTargets::loadLibrary),
+                target("rules", RuleException.class, 1, this::setUser),
+                target("user-files", RuleException.class, 1, this::readUsers),
+                target("config-files", ConfigException.class, 4, ByteTargets::configure),
                 ofBus("bus-hello", BusParsers::hello),
                 ofBus("bus-control", BusParsers::control));
     }
 
-    private static ByteTarget ofBus(String name, ByteTarget.Parser parser) {
-        return new ByteTarget(name, IOException.class, BusParsers.MAX_ALLOCATED_BYTES >> 20, parser);
+    /** Each input begins without keys, so a failure depends on its input alone. */
+    private ByteTarget target(
+            String name, Class<? extends Exception> refusal, int maxMegabytes, ByteTarget.Parser parser) {
+        return new ByteTarget(name, refusal, maxMegabytes, input -> {
+            commands.clear();
+            parser.take(input);
+        });
+    }
+
+    private ByteTarget ofBus(String name, ByteTarget.Parser parser) {
+        return target(name, IOException.class, BusParsers.MAX_ALLOCATED_BYTES >> 20, parser);
     }
 
     /** Refusal type of parsers that accept all bytes. Never thrown. */
@@ -106,7 +114,6 @@ public final class ByteTargets {
 
     /** Runs commands on keys, one per line, in the format of inline commands. */
     private void runCommands(byte[] input) {
-        commands.clear();
         int from = 0;
         for (int at = 0; at <= input.length; at++) {
             if (at == input.length || input[at] == '\n') {
@@ -147,14 +154,12 @@ public final class ByteTargets {
         } catch (RdbFormatException e) {
             throw new AssertionError("its own dump can't be read", e);
         }
-        commands.clear();
         commands.run(new byte[][] {Ascii.bytes("RESTORE"), Ascii.bytes("k"), Ascii.bytes("0"), payload});
         useKey();
     }
 
     /** Gives the input to the commands that create a filter from bytes. At most one of them succeeds. */
     private void loadFilter(byte[] input) {
-        commands.clear();
         for (String start : List.of("BF.LOADCHUNK k 1", "CF.LOADCHUNK k 1", "BF.LOAD k")) {
             commands.run(
                     Stream.concat(Arrays.stream(words(start)), Stream.of(input)).toArray(byte[][]::new));

@@ -101,7 +101,6 @@ final class ScriptTargets {
     }
 
     private void run(Script script, byte[] argument, int maxMs) {
-        commands.clear();
         endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(maxMs);
         byte[][] arguments = {{}, {}, {}, argument};
         interpreter.run(script, arguments, 0, host, new ReplyWriter());

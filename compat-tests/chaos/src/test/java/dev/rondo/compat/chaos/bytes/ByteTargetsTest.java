@@ -3,6 +3,7 @@ package dev.rondo.compat.chaos.bytes;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,11 +31,24 @@ class ByteTargetsTest {
     /** These formats change most often, and each example is the only one of its kind. */
     @Test
     void acceptsAllExamplesOfTablesAndReports() throws IOException {
-        ByteTarget mail = targets().stream()
-                .filter(target -> target.name().equals("bus-control"))
+        ByteTarget mail = named("bus-control", targets());
+        assertTrue(examples(mail).stream().allMatch(example -> accepts(mail, example)));
+    }
+
+    /** Otherwise a failure would depend on the input before it, and could not be repeated. */
+    @Test
+    void anInputDoesNotMeetTheKeysOfAnother() throws IOException {
+        List<ByteTarget> targets = targets();
+        named("commands", targets).take(Ascii.bytes("RPUSH k a"));
+        ByteTarget json = named("json", targets);
+        examples(json).forEach(json::take);
+    }
+
+    private static ByteTarget named(String name, List<ByteTarget> targets) {
+        return targets.stream()
+                .filter(target -> target.name().equals(name))
                 .findFirst()
                 .orElseThrow();
-        assertTrue(examples(mail).stream().allMatch(example -> accepts(mail, example)));
     }
 
     private static boolean accepts(ByteTarget target, byte[] input) {

@@ -63,11 +63,16 @@ class OutOfHeapTest {
         assertFalse(output.contains("in thread \"watchdog\""), "the watchdog survives a full heap: " + output);
     }
 
-    /** The node regards such a heap as exhausted even with the memory that it has kept for its stop. */
-    @Test
+    /**
+     * The node regards such a heap as exhausted even with the memory that it has kept for its stop. G1 chooses regions
+     * of 8 MB for a heap of 16 GB.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"-XX:G1HeapRegionSize=1m", "-XX:G1HeapRegionSize=8m"})
     @Tag("slow")
-    void anEmbeddedNodeStopsInALargeHeapToo() throws IOException, InterruptedException {
-        String output = SeparateJvm.outputOf(Embedded.class, 0, CLASS_PATH, folder, "-XX:+UseG1GC", "-Xmx600m");
+    void anEmbeddedNodeStopsInALargeHeapToo(String regions) throws IOException, InterruptedException {
+        String output =
+                SeparateJvm.outputOf(Embedded.class, 0, CLASS_PATH, folder, "-XX:+UseG1GC", "-Xmx600m", regions);
         assertTrue(output.contains(SENTENCE), output);
         assertTrue(
                 output.substring(0, output.indexOf(FREED)).contains("Stopped"), "it needs no more memory: " + output);
@@ -119,6 +124,7 @@ class OutOfHeapTest {
         int exitCode = node.awaitStop();
         filler.join(); // its last allocation would put all the ballast back
         ballast = null;
+        System.gc(); // G1's overhead limit can fail the allocation that causes the next collection, whatever that frees
         return exitCode;
     }
 

@@ -17,6 +17,8 @@ public final class ObjectSize {
 
     private static final int HEADER_BYTES = 12;
     private static final int ARRAY_HEADER_BYTES = 16;
+    /** Without compressed class pointers. */
+    private static final int MAX_ARRAY_HEADER_BYTES = 24;
     /** The fields of {@link HashTable.Node}: two references and an int. */
     private static final int NODE_FIELD_BYTES = 2 * REFERENCE + 4;
     /** A node's share of the buckets. A table is between half full and full. */
@@ -65,6 +67,11 @@ public final class ObjectSize {
      */
     public static long ofNode(int fieldBytes) {
         return of(NODE_FIELD_BYTES + fieldBytes) + BUCKET_BYTES;
+    }
+
+    /** Length of a byte array that fills so many regions of the heap; 0 if the heap has no regions. */
+    public static int lengthFilling(int regions) {
+        return REGION_BYTES == NO_REGIONS ? 0 : Math.toIntExact(regions * REGION_BYTES - MAX_ARRAY_HEADER_BYTES);
     }
 
     /** Bytes of a byte array, with its share of the gaps in the heap. */

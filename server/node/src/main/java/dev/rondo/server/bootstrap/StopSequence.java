@@ -39,8 +39,11 @@ final class StopSequence {
     private static final long DRAIN_TIMEOUT_MS = 5_000;
     private static final long REFUSED_STOP_TIMEOUT_S = 30;
 
-    /** If a step lacks memory for this time, those who wait for the stop go on. They may be able to free some. */
-    private static final long MEMORY_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(2);
+    /**
+     * If a step lacks memory so often, those who wait for the stop go on. They may be able to free some. This is no
+     * time, because a single collection of a large heap takes seconds.
+     */
+    private static final int MAX_TRIES_WITHOUT_MEMORY = 4;
 
     private static final String STEP_FAILED = "A part of the node did not end in order";
 
@@ -148,9 +151,8 @@ final class StopSequence {
 
     private void endWithMemory(Runnable step) {
         try {
-            long beganAtNs = runtime.nanoTime();
-            while (!heapWatch.tryToRun(step)) {
-                if (runtime.nanoTime() - beganAtNs > MEMORY_TIMEOUT_NS) {
+            for (int tries = 1; !heapWatch.tryToRun(step); tries++) {
+                if (tries == MAX_TRIES_WITHOUT_MEMORY) {
                     stopped.countDown();
                 }
             }

@@ -4,6 +4,7 @@ import dev.rondo.runtime.Agent;
 import dev.rondo.runtime.Heap;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Worker;
+import dev.rondo.server.encoding.ObjectSize;
 import dev.rondo.server.keyspace.NodeMemory;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -26,10 +27,10 @@ public final class HeapWatch implements AutoCloseable {
 
     private static final long MIN_FREE_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 100);
-    private static final int PIECE_BYTES = 16 * 1024;
-    private static final int RESERVE_BYTES = 2 << 20;
+    /** G1 puts new objects only into empty regions. So the reserve is one array, which has regions of its own. */
+    private static final int RESERVE_BYTES = Math.max(2 << 20, ObjectSize.lengthFilling(3));
     /** What a step of the end needs. The reserve must be enough, whatever the size of the heap. */
-    private static final long STEP_BYTES = Math.min(MIN_FREE_BYTES, RESERVE_BYTES / 4);
+    private static final long STEP_BYTES = Math.min(MIN_FREE_BYTES, 512 << 10);
 
     private final NodeRuntime runtime;
     private final NodeMemory memory;
@@ -40,7 +41,7 @@ public final class HeapWatch implements AutoCloseable {
     private volatile boolean isEnding;
 
     @SuppressWarnings("UnusedVariable") // it only keeps memory for the end
-    private byte @Nullable [][] reserve = new byte[RESERVE_BYTES / PIECE_BYTES][PIECE_BYTES];
+    private byte @Nullable [] reserve = new byte[RESERVE_BYTES];
 
     private int failures; // confined to the worker
 

@@ -2,6 +2,7 @@ package dev.rondo.compat.differential;
 
 import dev.rondo.compat.testkit.resp.Reply;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -12,6 +13,9 @@ import java.util.stream.Stream;
  * Every entry must be as narrow as possible, because replies that match an entry are not compared any further.
  */
 public final class Differences {
+    private static final Reply NOT_SERVED = Reply.error("CLUSTERDOWN Hash slot not served");
+    private static final Reply QUEUED = Reply.status("QUEUED");
+
     private final List<Known> known;
     private final List<Avoided> avoided;
     private final boolean isRaft;
@@ -132,7 +136,7 @@ public final class Differences {
     /** If the candidate writes to such a slot anyway, its copies differ, and that is found. */
     private static final Known OTHER_SLOTS = new Known(
             "of slots that it does not serve, the one redis-server has neither copies nor another node to name",
-            (command, model, candidate) -> model.equals(Reply.error("CLUSTERDOWN Hash slot not served")));
+            (command, model, candidate) -> model.equals(NOT_SERVED) && !isQueuedMalformed(command, candidate));
 
     /** Only mode raft has these errors. */
     private static final Pattern UNRESERVED_SLOTS = Pattern.compile(
@@ -220,8 +224,35 @@ public final class Differences {
             "a cluster of Redis 8 checks the slots of a malformed XREAD, and of a STORE that a later one replaces",
             (command, model, candidate) -> command.name().startsWith("XREAD")
                     ? isError(model, "CROSSSLOT.*")
-                            && (isError(candidate, "(ERR|NOGROUP) .*") || candidate.equals(Reply.status("QUEUED")))
+                                    && (isError(candidate, "(ERR|NOGROUP) .*") || candidate.equals(QUEUED))
+                            || model.equals(NOT_SERVED) && isQueuedMalformed(command, candidate)
                     : hasTwoTargets(command) && isError(model, "CROSSSLOT.*") != isError(candidate, "CROSSSLOT.*"));
+
+    private static boolean isQueuedMalformed(Command command, Reply candidate) {
+        return isMalformedRead(command) && candidate.equals(QUEUED);
+    }
+
+    /** Whether the command is an XREAD with an unknown option, or without an ID for each key. */
+    private static boolean isMalformedRead(Command command) {
+        if (!command.name().startsWith("XREAD")) {
+            return false;
+        }
+        List<String> args = command.args();
+        for (int at = 1; at < args.size(); at++) {
+            switch (args.get(at).toUpperCase(Locale.ROOT)) {
+                case "GROUP" -> at += 2;
+                case "BLOCK", "COUNT", "CLAIM" -> at++;
+                case "NOACK" -> {}
+                case "STREAMS" -> {
+                    return (args.size() - at - 1) % 2 != 0;
+                }
+                default -> {
+                    return true;
+                }
+            }
+        }
+        return true;
+    }
 
     private static boolean hasTwoTargets(Command command) {
         return command.name().startsWith("GEORADIUS")
@@ -277,6 +308,15 @@ public final class Differences {
                 || reason.equals(OlderRedisDifferences.OWN_ELEMENTS.reason())
                 || reason.equals(LONG_INDEXES.reason())
                 || reason.equals(WATCH_AND_ALL_KEYS.reason());
+    }
+
+    /** Returns the reason why only the model refuses EXEC, if that is intended. EXEC checks all slots together. */
+    Optional<String> reasonToRefuse(List<Command> transaction, Reply model) {
+        return known.contains(GUESSED_KEYS)
+                        && isError(model, "CROSSSLOT.*")
+                        && transaction.stream().anyMatch(Differences::isMalformedRead)
+                ? Optional.of(GUESSED_KEYS.reason())
+                : Optional.empty();
     }
 
     /** Returns the reason for this difference if it is intended. */

@@ -36,7 +36,7 @@ final class ReplyComparison {
         if (command.name().equals("EXEC") && isResultOf(transaction, model) && isResultOf(transaction, candidate)) {
             return differenceInside(transaction, model.asList(), candidate.asList());
         }
-        return differenceOf(command, model, candidate);
+        return differenceOf(command, command.name().equals("EXEC") ? transaction : List.of(), model, candidate);
     }
 
     private static boolean endsTransaction(String name, Reply model) {
@@ -55,7 +55,7 @@ final class ReplyComparison {
 
     private Optional<String> differenceInside(List<Command> transaction, List<Reply> model, List<Reply> candidate) {
         for (int i = 0; i < transaction.size(); i++) {
-            Optional<String> difference = differenceOf(transaction.get(i), model.get(i), candidate.get(i));
+            Optional<String> difference = differenceOf(transaction.get(i), List.of(), model.get(i), candidate.get(i));
             if (difference.isPresent()) {
                 return difference.map("in EXEC, "::concat);
             }
@@ -63,11 +63,13 @@ final class ReplyComparison {
         return Optional.empty();
     }
 
-    private Optional<String> differenceOf(Command command, Reply model, Reply candidate) {
+    /** @param executed the queued commands if the command is EXEC, otherwise none */
+    private Optional<String> differenceOf(Command command, List<Command> executed, Reply model, Reply candidate) {
         if (command.rule().same(model, candidate)) {
             return Optional.empty();
         }
-        Optional<String> reason = differences.reasonFor(command, model, candidate);
+        Optional<String> reason =
+                differences.reasonFor(command, model, candidate).or(() -> differences.reasonToRefuse(executed, model));
         if (reason.isPresent() && Differences.leavesOtherData(reason.get())) {
             throw new EndOfEpisodeException("the rest of an episode is left out: " + reason.get(), null);
         }

@@ -79,6 +79,12 @@ class OutOfHeapTest {
     }
 
     @Test
+    void whatNodesKeepForTheirStopsFitsASmallHeapWithLargeRegions() throws IOException, InterruptedException {
+        SeparateJvm.assertSucceeds(
+                SixNodes.class, CLASS_PATH, folder, "-XX:+UseG1GC", "-Xmx512m", "-XX:G1HeapRegionSize=32m");
+    }
+
+    @Test
     @Tag("slow")
     void anEmbeddedNodeFinishesItsStopWhenMemoryReturns() throws IOException, InterruptedException {
         String output = SeparateJvm.outputOf(Greedy.class, 0, CLASS_PATH, folder, "-XX:+UseSerialGC", "-Xmx48m");
@@ -148,6 +154,21 @@ class OutOfHeapTest {
             NodeLifecycle node = Rondo.prepare(config, System.nanoTime());
             node.open();
             keepTheHeapFull(() -> true);
+        }
+    }
+
+    public static final class SixNodes {
+        private SixNodes() {}
+
+        public static void main(String[] arguments) throws StartException {
+            List<RondoServer> nodes = new ArrayList<>();
+            try {
+                while (nodes.size() < 6) {
+                    nodes.add(startEmbedded());
+                }
+            } finally {
+                nodes.forEach(RondoServer::close);
+            }
         }
     }
 

@@ -27,8 +27,12 @@ public final class HeapWatch implements AutoCloseable {
 
     private static final long MIN_FREE_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 100);
+    /** For a JVM whose user has chosen large regions for a small heap. Several nodes may share it. */
+    private static final long MAX_RESERVE_BYTES =
+            Math.max(3 << 20, Runtime.getRuntime().maxMemory() / 20);
     /** G1 puts new objects only into empty regions. So the reserve is one array, which has regions of its own. */
-    private static final int RESERVE_BYTES = Math.max(2 << 20, ObjectSize.lengthFilling(3));
+    private static final int RESERVE_BYTES =
+            (int) Math.min(MAX_RESERVE_BYTES, Math.max(2 << 20, ObjectSize.lengthFilling(3)));
     /** What a step of the end needs. The reserve must be enough, whatever the size of the heap. */
     private static final long STEP_BYTES = Math.min(MIN_FREE_BYTES, 512 << 10);
 

@@ -27,7 +27,7 @@ public final class HeapWatch implements AutoCloseable {
 
     private static final long MIN_FREE_BYTES =
             Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 100);
-    /** For a JVM whose user has chosen large regions for a small heap. Several nodes may share it. */
+    /** The reserve is bounded, because three large regions for each of several nodes would fill a small heap. */
     private static final long MAX_RESERVE_BYTES =
             Math.max(3 << 20, Runtime.getRuntime().maxMemory() / 20);
     /** G1 puts new objects only into empty regions. So the reserve is one array, which has regions of its own. */

@@ -28,9 +28,6 @@
 
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
-    <!-- For the modules inside rondo-junit. They run in the JVMs of other projects, and many of these have Java 17. -->
-    <embedded.release>17</embedded.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-20T00:00:00Z</project.build.outputTimestamp>
 
@@ -43,7 +40,7 @@
     <redis-authx.version>0.2.0</redis-authx.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <async-profiler.version>4.6</async-profiler.version>
-    <grpc.version>1.86.0</grpc.version>
+    <grpc.version>1.87.0</grpc.version>
     <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
     <redisson.version>4.9.0</redisson.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>

@@ -15,7 +15,6 @@
   <description>Members, the hash ring, the slot table and the cluster bus</description>
 
   <properties>
-    <maven.compiler.release>${embedded.release}</maven.compiler.release>
     <!-- These tests mostly wait. -->
     <test.forks>6</test.forks>
     <!-- The others compute for long. With the JVM's own thresholds, optimizing would take half of all time. -->

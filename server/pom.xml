@@ -34,10 +34,6 @@
     <module>junit</module>
   </modules>
 
-  <properties>
-    <maven.compiler.release>${embedded.release}</maven.compiler.release>
-  </properties>
-
   <build>
     <plugins>
       <plugin>

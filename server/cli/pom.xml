@@ -14,10 +14,6 @@
   <name>Rondo command line</name>
   <description>The program: rondo server, demo, admin, import and export</description>
 
-  <properties>
-    <maven.compiler.release>25</maven.compiler.release> <!-- rondo-junit does not have this module -->
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>
@@ -109,7 +105,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>license-maven-plugin</artifactId>
-            <version>2.11.0</version>
+            <version>2.11.1</version>
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
               <excludedScopes>test</excludedScopes>

@@ -36,7 +36,8 @@ public final class BusParsers {
             case TABLE -> SlotTable.fromProto(message.getTable().getTable());
             case MEMBERSHIP_STATUS -> ControlCodec.readMembershipStatus(message.getMembershipStatus());
             case CONDITION_NOTICE -> ControlCodec.readCondition(message.getConditionNotice());
-            default -> {} // the other kinds need no conversion
+            case REPORT_REQUEST, REFUSAL, MEMBERSHIP_QUERY, KIND_NOT_SET -> {} // they need no conversion
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 }

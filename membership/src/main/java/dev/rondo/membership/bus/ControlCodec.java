@@ -43,7 +43,10 @@ final class ControlCodec {
 
     /** Whether nodes outside the view also get this message. It is unreliable, because nothing else works there. */
     static boolean isForOutsiders(ControlMessage message) {
-        return message.hasMembershipQuery() || message.hasMembershipStatus() || message.hasConditionNotice();
+        return switch (message.getKindCase()) {
+            case MEMBERSHIP_QUERY, MEMBERSHIP_STATUS, CONDITION_NOTICE -> true;
+            case REPORT_REQUEST, REPORT, TABLE, REFUSAL, KIND_NOT_SET -> false;
+        };
     }
 
     static ControlMessage reportRequest(long round, long newestEpoch) {

@@ -86,6 +86,7 @@ final class ControlInbox implements Bus.Listener {
                 membershipCheck.told(from, status);
             }
             case CONDITION_NOTICE, KIND_NOT_SET -> {} // for the bus itself, or from a newer release
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
         wake.run();
     }

@@ -102,35 +102,48 @@ final class ExpressionCompiler {
     /** Sets the register if one instruction is enough, which reads its operands first. Returns false otherwise. */
     private boolean simple(Expression expression, int target) throws SyntaxError {
         int line = expression.line();
-        if (expression instanceof Expression.Constant constant) {
-            code.emit(line, Op.MOVE, target, code.constant(constant.value), 0);
-        } else if (expression instanceof Expression.Local local) {
-            code.emit(line, local.variable.isShared ? Op.GET_CELL : Op.MOVE, target, local.variable.register, 0);
-        } else if (expression instanceof Expression.Upvalue upvalue) {
-            code.emit(line, Op.GET_UPVALUE, target, upvalue.index, 0);
-        } else if (expression instanceof Expression.Global global) {
-            code.emit(line, Op.GET_GLOBAL, target, code.constant(global.name), 0);
-        } else if (expression instanceof Expression.Function function) {
-            code.emit(line, Op.CLOSURE, target, functions.compile(function.body), 0);
-        } else if (expression instanceof Expression.Vararg) {
-            code.emit(line, Op.VARARG, target, 1, 0);
-        } else if (expression instanceof Expression.Index index) {
-            int early = early(index.table);
-            int key = operand(index.key);
-            int table = inRegister(late(early, index.table));
-            code.emit(line, Op.GET_INDEX, target, table, key, VariableName.of(index.table));
-        } else if (expression instanceof Expression.Unary unary && unary.operator != Operator.NOT) {
-            int operation = unary.operator == Operator.NEGATE ? Op.NEGATE : Op.LENGTH;
-            code.emit(line, operation, target, operand(unary.operand), 0, VariableName.of(unary.operand));
-        } else if (expression instanceof Expression.Binary binary && isArithmetic(binary.operator)) {
-            int early = early(binary.left);
-            int right = operand(binary.right);
-            int left = late(early, binary.left);
-            int operation = Op.ADD + binary.operator.ordinal() - Operator.ADD.ordinal();
-            code.emit(
-                    line, operation, target, left, right, VariableName.of(binary.left), VariableName.of(binary.right));
-        } else {
-            return false;
+        switch (expression) {
+            case Expression.Constant constant -> code.emit(line, Op.MOVE, target, code.constant(constant.value), 0);
+            case Expression.Local local ->
+                code.emit(line, local.variable.isShared ? Op.GET_CELL : Op.MOVE, target, local.variable.register, 0);
+            case Expression.Upvalue upvalue -> code.emit(line, Op.GET_UPVALUE, target, upvalue.index, 0);
+            case Expression.Global global -> code.emit(line, Op.GET_GLOBAL, target, code.constant(global.name), 0);
+            case Expression.Function function ->
+                code.emit(line, Op.CLOSURE, target, functions.compile(function.body), 0);
+            case Expression.Vararg _ -> code.emit(line, Op.VARARG, target, 1, 0);
+            case Expression.Index index -> {
+                int early = early(index.table);
+                int key = operand(index.key);
+                int table = inRegister(late(early, index.table));
+                code.emit(line, Op.GET_INDEX, target, table, key, VariableName.of(index.table));
+            }
+            case Expression.Unary unary
+            when unary.operator != Operator.NOT -> {
+                int operation = unary.operator == Operator.NEGATE ? Op.NEGATE : Op.LENGTH;
+                code.emit(line, operation, target, operand(unary.operand), 0, VariableName.of(unary.operand));
+            }
+            case Expression.Binary binary
+            when isArithmetic(binary.operator) -> {
+                int early = early(binary.left);
+                int right = operand(binary.right);
+                int left = late(early, binary.left);
+                int operation = Op.ADD + binary.operator.ordinal() - Operator.ADD.ordinal();
+                code.emit(
+                        line,
+                        operation,
+                        target,
+                        left,
+                        right,
+                        VariableName.of(binary.left),
+                        VariableName.of(binary.right));
+            }
+            case Expression.Single _,
+                    Expression.Call _,
+                    Expression.Table _,
+                    Expression.Unary _,
+                    Expression.Binary _ -> {
+                return false;
+            }
         }
         return true;
     }

@@ -43,9 +43,10 @@ final class FunctionCompiler {
     }
 
     private static int upvalue(FunctionBody.UpvalueSource from) {
-        return from instanceof FunctionBody.UpvalueSource.OfLocal local
-                ? local.variable().register
-                : -1 - ((FunctionBody.UpvalueSource.OfUpvalue) from).index();
+        return switch (from) {
+            case FunctionBody.UpvalueSource.OfLocal local -> local.variable().register;
+            case FunctionBody.UpvalueSource.OfUpvalue upvalue -> -1 - upvalue.index();
+        };
     }
 
     /** Allocates the next register for the variable. The variable starts with the value in that register. */
@@ -71,32 +72,23 @@ final class FunctionCompiler {
     }
 
     private void statement(Statement statement) throws SyntaxError {
-        if (statement instanceof Statement.Block block) {
-            block(block);
-        } else if (statement instanceof Statement.Call call) {
-            int mark = code.free();
-            expressions.call((Expression.Call) call.call(), 0);
-            code.free(mark);
-        } else if (statement instanceof Statement.Local local) {
-            local(local);
-        } else if (statement instanceof Statement.LocalFunction function) {
-            localFunction(function);
-        } else if (statement instanceof Statement.Assignment assignment) {
-            assign(assignment);
-        } else if (statement instanceof Statement.If branches) {
-            branches(branches);
-        } else if (statement instanceof Statement.While loop) {
-            whileLoop(loop);
-        } else if (statement instanceof Statement.Repeat loop) {
-            repeat(loop);
-        } else if (statement instanceof Statement.NumericFor loop) {
-            numericFor(loop);
-        } else if (statement instanceof Statement.GenericFor loop) {
-            genericFor(loop);
-        } else if (statement instanceof Statement.Return end) {
-            end(end);
-        } else if (statement instanceof Statement.Break end) {
-            code.jump(end.line(), breaks.element());
+        switch (statement) {
+            case Statement.Block block -> block(block);
+            case Statement.Call call -> {
+                int mark = code.free();
+                expressions.call((Expression.Call) call.call(), 0);
+                code.free(mark);
+            }
+            case Statement.Local local -> local(local);
+            case Statement.LocalFunction function -> localFunction(function);
+            case Statement.Assignment assignment -> assign(assignment);
+            case Statement.If branches -> branches(branches);
+            case Statement.While loop -> whileLoop(loop);
+            case Statement.Repeat loop -> repeat(loop);
+            case Statement.NumericFor loop -> numericFor(loop);
+            case Statement.GenericFor loop -> genericFor(loop);
+            case Statement.Return end -> end(end);
+            case Statement.Break end -> code.jump(end.line(), breaks.element());
         }
     }
 

@@ -9,10 +9,12 @@ import dev.rondo.raft.core.Message;
 import dev.rondo.raft.wal.PacketCodec;
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.cluster.DirectMessages;
 import dev.rondo.server.cluster.Replicator;
 import dev.rondo.server.consensus.data.GroupData;
 import dev.rondo.server.consensus.peer.PeerSender;
 import dev.rondo.server.consensus.peer.PeerTable;
+import dev.rondo.server.consensus.peer.RaftMessenger;
 import dev.rondo.server.consensus.proto.RaftProtos.NodeStatus;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.transport.Purpose;
@@ -98,10 +100,21 @@ public final class RaftCluster implements Replicator {
         this.status = new RaftStatus(parts, form, startup, plans, health);
         this.retirement = new Retirement(parts, heartbeats, health, timer::isShutdown);
         parts.whenLeaderChanges(this::announceSoon);
-        parts.messenger.receive(PeerSender.Kind.HEARTBEAT, this::receiveHeartbeat);
-        parts.messenger.receive(PeerSender.Kind.RAFT, this::receivePacket);
-        parts.messenger.receiveCopies(PeerSender.Kind.REPAIR, form.data()::repairRequested);
+        for (PeerSender.Kind kind : PeerSender.Kind.values()) {
+            parts.messenger.receive(kind, receiverOf(kind));
+        }
         parts.service.governBy(authority);
+    }
+
+    private DirectMessages.Receiver receiverOf(PeerSender.Kind kind) {
+        return switch (kind) {
+            case HEARTBEAT -> this::receiveHeartbeat;
+            case RAFT -> this::receivePacket;
+            case CHECKPOINT_REQUEST -> RaftMessenger.withCopies(parts.transfers::requested);
+            case CHECKPOINT_PART -> RaftMessenger.withCopies(parts.transfers::received);
+            case TRANSACTION -> RaftMessenger.withCopies(form::receiveTransaction);
+            case REPAIR -> RaftMessenger.withCopies(form.data()::repairRequested);
+        };
     }
 
     public RaftStatus status() {

@@ -1,5 +1,6 @@
 package dev.rondo.server.consensus;
 
+import dev.rondo.membership.NodeId;
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.cluster.Replicator;
 import dev.rondo.server.commit.CommitMode;
@@ -22,6 +23,9 @@ public abstract sealed class RaftForm permits ReplicatedForm, ShardedForm {
 
     /** Called once, when the node has opened its log. */
     void opened(GroupHost host) {}
+
+    /** Takes a message about a transaction over several groups. */
+    void receiveTransaction(NodeId from, byte[] message) {}
 
     /** Called ten times a second, by the timer thread. */
     void tick() {}

@@ -6,7 +6,6 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.consensus.checkpoint.CheckpointFolder;
 import dev.rondo.server.consensus.checkpoint.CheckpointTransfers;
 import dev.rondo.server.consensus.data.GroupParts;
-import dev.rondo.server.consensus.peer.PeerSender;
 import dev.rondo.server.consensus.peer.PeerTable;
 import dev.rondo.server.consensus.peer.RaftMessenger;
 import dev.rondo.server.consensus.placement.ServedGroups;
@@ -84,8 +83,6 @@ public final class RaftParts implements AutoCloseable {
         this.files = runtime.newExecutor("raft-copies", 1);
         this.transfers =
                 new CheckpointTransfers(checkpoints, messenger, peers::node, runtime::nanoTime, files, this::isSound);
-        messenger.receiveCopies(PeerSender.Kind.CHECKPOINT_REQUEST, transfers::requested);
-        messenger.receiveCopies(PeerSender.Kind.CHECKPOINT_PART, transfers::received);
         this.groupParts = new GroupParts(
                 runtime,
                 databases,

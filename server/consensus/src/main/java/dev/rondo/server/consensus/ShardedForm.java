@@ -7,7 +7,6 @@ import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.commit.CommitRules;
 import dev.rondo.server.consensus.data.GroupData;
 import dev.rondo.server.consensus.data.Redirections;
-import dev.rondo.server.consensus.peer.PeerSender;
 import dev.rondo.server.consensus.peer.PeerTable;
 import dev.rondo.server.consensus.placement.SlotGroups;
 import dev.rondo.server.keyspace.Slot;
@@ -37,13 +36,17 @@ public final class ShardedForm extends RaftForm {
         shards.waitFor(new LeaderlessSlots(shards.keyspace(), this::isServedElsewhere, leaderWait::mayWait));
         this.data = new ShardedData(
                 raft.groupParts, self, shards.replication().states(), new Redirects(), applier, rules, slotLeft);
-        raft.messenger.receiveCopies(PeerSender.Kind.TRANSACTION, data.transactions()::received);
     }
 
     /** Others can hear of a new leader before its slots and table are ready. It must not send their clients back. */
     private boolean isServedElsewhere(int slot) {
         return raft.served.of(SlotGroups.of(slot)) == null
                 && shards.clientRouting().isElsewhere(slot);
+    }
+
+    @Override
+    void receiveTransaction(NodeId from, byte[] message) {
+        data.transactions().received(from, message);
     }
 
     @Override

@@ -70,8 +70,9 @@ public record StoredGroup(int group, @Nullable MemberId member, StoredState stat
         }
         List<ByteBuffer> commands = new ArrayList<>();
         for (Entry entry : state.entries()) {
-            if (entry.content() instanceof Entry.Command command) {
-                commands.add(command.bytes());
+            switch (entry.content()) {
+                case Entry.Command command -> commands.add(command.bytes());
+                case Entry.TermStart _, Members _ -> {}
             }
         }
         return target.recover(hasCheckpoint ? checkpoint : null, Records.of(commands), nowMs);

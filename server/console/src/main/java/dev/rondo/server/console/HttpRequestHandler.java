@@ -230,14 +230,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             throw new RefusedException(HttpResponseStatus.BAD_REQUEST, "This needs a user and a password.");
         }
         Login login = new Login(words[0], words[1]);
-        exchange(context, console.nodes().all().get(0), login, List.of(), outcome -> {
-            if (outcome instanceof Exchange.Replies && !console.logins().admits(login)) {
-                refuse(context, HttpResponseStatus.UNAUTHORIZED, NEEDS_PASSWORD);
-            } else if (outcome instanceof Exchange.Replies) {
+        exchange(context, console.nodes().all().get(0), login, List.of(), replies -> {
+            if (console.logins().admits(login)) {
                 String session = console.sessions().begin(login);
                 send(context, HttpResponseStatus.OK, TEXT, session.getBytes(StandardCharsets.US_ASCII));
             } else {
-                refuse(context, outcome);
+                refuse(context, HttpResponseStatus.UNAUTHORIZED, NEEDS_PASSWORD);
             }
         });
     }
@@ -251,13 +249,12 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
                 throw new RefusedException(HttpResponseStatus.UNPROCESSABLE_ENTITY, refusal);
             }
         }
-        exchange(context, node, admitted(login(session(request))), requests, outcome -> {
-            if (outcome instanceof Exchange.Replies replies) {
-                send(context, HttpResponseStatus.OK, "application/octet-stream", replies.bytes());
-            } else {
-                refuse(context, outcome);
-            }
-        });
+        exchange(
+                context,
+                node,
+                admitted(login(session(request))),
+                requests,
+                replies -> send(context, HttpResponseStatus.OK, "application/octet-stream", replies.bytes()));
     }
 
     private void exchange(
@@ -265,7 +262,15 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             NodeAddress node,
             @Nullable Login login,
             List<byte[][]> requests,
-            Consumer<Exchange.Outcome> whenDone) {
+            Consumer<Exchange.Replies> whenAnswered) {
+        Consumer<Exchange.Outcome> whenDone = outcome -> {
+            switch (outcome) {
+                case Exchange.Replies replies -> whenAnswered.accept(replies);
+                case Exchange.LoginRefused refused ->
+                    refuse(context, HttpResponseStatus.UNAUTHORIZED, refused.reason());
+                case Exchange.Failure failure -> refuse(context, HttpResponseStatus.BAD_GATEWAY, failure.reason());
+            }
+        };
         Exchange.begin(
                 context.channel().eventLoop(), node, console.logins().handshake(login, node), requests, whenDone);
     }
@@ -288,14 +293,6 @@ final class HttpRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
     }
 
     // ---- answers ----
-
-    private void refuse(ChannelHandlerContext context, Exchange.Outcome outcome) {
-        if (outcome instanceof Exchange.LoginRefused refused) {
-            refuse(context, HttpResponseStatus.UNAUTHORIZED, refused.reason());
-        } else if (outcome instanceof Exchange.Failure failure) {
-            refuse(context, HttpResponseStatus.BAD_GATEWAY, failure.reason());
-        }
-    }
 
     private void refuse(ChannelHandlerContext context, HttpResponseStatus status, String sentence) {
         console.countRefused();

@@ -103,10 +103,9 @@ final class Acceptor extends ChannelInitializer<Channel> {
             }
             Decision decision = policy.decide(ConnectRequest.parseFrom(frame.nioBuffer()));
             finish();
-            if (decision instanceof Accept accept) {
-                channel.deregister().addListener(left -> moveTo(accept.loop(), accept.taker()));
-            } else if (decision instanceof Refuse refuse) {
-                respond(refuse.reason()).addListener(ChannelFutureListener.CLOSE);
+            switch (decision) {
+                case Accept accept -> channel.deregister().addListener(left -> moveTo(accept.loop(), accept.taker()));
+                case Refuse refuse -> respond(refuse.reason()).addListener(ChannelFutureListener.CLOSE);
             }
         }
 

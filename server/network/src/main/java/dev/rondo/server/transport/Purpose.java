@@ -40,7 +40,10 @@ public enum Purpose {
 
     /** Whether messages are sent again after a broken connection. Otherwise they are lost with it. */
     boolean isReliable() {
-        return this == REPLICATION;
+        return switch (this) {
+            case REPLICATION -> true;
+            case CONTROL, BULK, REPLICATION_CONTROL, GATEWAY, STATE, RELAY, SUBSCRIBERS -> false;
+        };
     }
 
     /** The transport refuses further messages while this many bytes wait for one node. */

@@ -81,11 +81,19 @@ final class SubscriberCounts implements RemoteSubscribers {
     }
 
     void received(Identity from, CountMessage message) {
+        switch (message.getKindCase()) {
+            case UPDATE -> apply(from, message.getUpdate());
+            case APPLIED -> answered(from, message.getApplied(), true);
+            case REJECTED -> answered(from, message.getRejected(), false);
+            case KIND_NOT_SET -> {} // from a newer release
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
+        }
+    }
+
+    private void answered(Identity from, long update, boolean isApplied) {
         CountSender sender = senders.get(from);
-        if (message.hasUpdate()) {
-            apply(from, message.getUpdate());
-        } else if (sender != null) {
-            sender.answered(message.hasApplied() ? message.getApplied() : message.getRejected(), message.hasApplied());
+        if (sender != null) {
+            sender.answered(update, isApplied);
         }
     }
 

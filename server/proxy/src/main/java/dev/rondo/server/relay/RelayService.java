@@ -182,10 +182,15 @@ public final class RelayService {
     }
 
     private void noticed(Identity sender, SwitchNotice notice) {
-        if (notice.hasAwaited()) {
-            parts().barrier().expect(notice.getTerm(), notice.getAwaited());
-            return;
+        switch (notice.getMomentCase()) {
+            case TIMEOUT_MS -> announced(sender, notice);
+            case AWAITED -> parts().barrier().expect(notice.getTerm(), notice.getAwaited());
+            case MOMENT_NOT_SET -> {} // from a newer release
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
+    }
+
+    private void announced(Identity sender, SwitchNotice notice) {
         parts().barrier().announced(notice.getTerm(), notice.getTimeoutMs());
         Epoch epoch = router.epoch();
         if (epoch.primary != null && epoch.primary.id().equals(sender.id())) {

@@ -29,7 +29,11 @@ public record Entry(long index, long term, Content content) {
     }
 
     public long sizeBytes() {
-        return OVERHEAD_BYTES + (content instanceof Command command ? command.bytes.remaining() : 0);
+        return OVERHEAD_BYTES
+                + switch (content) {
+                    case Command command -> command.bytes.remaining();
+                    case TermStart _, Members _ -> 0;
+                };
     }
 
     /** The size of all these entries. */

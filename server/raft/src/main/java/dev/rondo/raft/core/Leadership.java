@@ -214,30 +214,33 @@ final class Leadership {
         storedIndex = Math.max(storedIndex, index);
     }
 
-    void receive(Message answer) {
+    void receive(Message.ToLeader answer) {
         Progress progress = followers.get(answer.from());
         if (progress == null) {
             return;
         }
         progress.heard();
-        if (answer instanceof Message.Appended appended) {
-            progress.appended(appended.index());
-        } else if (answer instanceof Message.Received received) {
-            progress.received(received.index());
-        } else if (answer instanceof Message.Recovering recovering) {
-            Restart known = restarts.get(answer.from());
-            if (known == null || known.nonce != recovering.nonce()) {
-                restarts.put(answer.from(), new Restart(recovering.nonce(), log.lastIndex()));
-                progress.restarted();
+        switch (answer) {
+            case Message.Appended appended -> progress.appended(appended.index());
+            case Message.Received received -> progress.received(received.index());
+            case Message.Recovering recovering -> {
+                Restart known = restarts.get(answer.from());
+                if (known == null || known.nonce != recovering.nonce()) {
+                    restarts.put(answer.from(), new Restart(recovering.nonce(), log.lastIndex()));
+                    progress.restarted();
+                }
             }
-        } else if (answer instanceof Message.AppendRejected rejected) {
-            long newestShared = log.newestShared(rejected.hint()).index();
-            progress.rejected(rejected.previousIndex(), newestShared);
-        } else if (answer instanceof Message.HeartbeatAnswer heartbeat) {
-            progress.answered(rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round, heartbeat);
-            if (heartbeat.intake() == Intake.BUSY && rules.contains(Rule.WAIT_FOR_BUSY_FOLLOWERS)) {
-                progress.arriving();
+            case Message.AppendRejected rejected -> {
+                long newestShared = log.newestShared(rejected.hint()).index();
+                progress.rejected(rejected.previousIndex(), newestShared);
             }
+            case Message.HeartbeatAnswer heartbeat -> {
+                progress.answered(rules.contains(Rule.CONFIRM_IN_A_NEW_ROUND) ? heartbeat.round() : round, heartbeat);
+                if (heartbeat.intake() == Intake.BUSY && rules.contains(Rule.WAIT_FOR_BUSY_FOLLOWERS)) {
+                    progress.arriving();
+                }
+            }
+            case Message.LaterTerm _ -> {} // it answers a request that this member sent in an earlier term
         }
     }
 

@@ -18,6 +18,9 @@ public sealed interface Message {
 
     long term();
 
+    /** A message that only a leader has a use for, apart from its term. */
+    sealed interface ToLeader extends Message {}
+
     /** Why a member asks for votes. */
     enum Ballot {
         /** To learn whether it would win an election in the next term (thesis 9.6). */
@@ -41,7 +44,7 @@ public sealed interface Message {
     record RecoveringVote(MemberId from, MemberId to, long term, Ballot ballot) implements Message {}
 
     /** Tells the leader that the sender has restarted, and may have lost unsynced entries. */
-    record Recovering(MemberId from, MemberId to, long term, long nonce) implements Message {}
+    record Recovering(MemberId from, MemberId to, long term, long nonce) implements ToLeader {}
 
     /** Answers {@link Recovering}: all entries that the receiver may have lost are committed. */
     record Recovered(MemberId from, MemberId to, long term, long nonce) implements Message {}
@@ -86,10 +89,10 @@ public sealed interface Message {
     }
 
     /** The sender has all entries of the term's leader up to the index, at least in memory. */
-    record Received(MemberId from, MemberId to, long term, long index) implements Message {}
+    record Received(MemberId from, MemberId to, long term, long index) implements ToLeader {}
 
     /** The sender has all entries of the term's leader up to the index on its disk. */
-    record Appended(MemberId from, MemberId to, long term, long index) implements Message {}
+    record Appended(MemberId from, MemberId to, long term, long index) implements ToLeader {}
 
     /**
      * The sender's log does not have the entry before the new ones.
@@ -98,7 +101,7 @@ public sealed interface Message {
      * @param hint the newest entry of the sender that the leader may have too
      */
     record AppendRejected(MemberId from, MemberId to, long term, long previousIndex, Position hint)
-            implements Message {}
+            implements ToLeader {}
 
     /**
      * Says that the leader is there, and asks whether the receiver knows of a later term.
@@ -115,7 +118,7 @@ public sealed interface Message {
      * @param isOnProbation see {@link Probation}
      */
     record HeartbeatAnswer(MemberId from, MemberId to, long term, long round, Intake intake, boolean isOnProbation)
-            implements Message {}
+            implements ToLeader {}
 
     /** Tests whether a large message arrives. Its term only names the {@link Probation}, and changes no member. */
     record Probe(MemberId from, MemberId to, long term, int paddingBytes) implements Message {
@@ -135,7 +138,7 @@ public sealed interface Message {
     record TimeoutNow(MemberId from, MemberId to, long term) implements Message {}
 
     /** Answers a request of an earlier term. */
-    record LaterTerm(MemberId from, MemberId to, long term) implements Message {}
+    record LaterTerm(MemberId from, MemberId to, long term) implements ToLeader {}
 
     /** The approximate memory use. */
     default long sizeBytes() {
@@ -144,9 +147,48 @@ public sealed interface Message {
 
     /** Whether the sender must learn that its term is over. */
     default boolean isRequest() {
-        return this instanceof VoteRequest
-                || this instanceof AppendRequest
-                || this instanceof Heartbeat
-                || this instanceof InstallSnapshot;
+        return switch (this) {
+            case VoteRequest _, AppendRequest _, Heartbeat _, InstallSnapshot _ -> true;
+            case ToLeader _,
+                    VoteAnswer _,
+                    RecoveringVote _,
+                    Recovered _,
+                    NewerLog _,
+                    Probe _,
+                    ProbeAnswer _,
+                    TimeoutNow _ -> false;
+        };
+    }
+
+    /** Whether this message makes its sender known as the leader of its term. */
+    default boolean isFromLeader() {
+        return switch (this) {
+            case AppendRequest _, Heartbeat _, InstallSnapshot _ -> true;
+            case ToLeader _,
+                    VoteRequest _,
+                    VoteAnswer _,
+                    RecoveringVote _,
+                    Recovered _,
+                    NewerLog _,
+                    Probe _,
+                    ProbeAnswer _,
+                    TimeoutNow _ -> false;
+        };
+    }
+
+    /** Whether the message carries entries, or padding in their place. */
+    default boolean hasPayload() {
+        return switch (this) {
+            case AppendRequest _, NewerLog _, Probe _ -> true;
+            case ToLeader _,
+                    VoteRequest _,
+                    VoteAnswer _,
+                    RecoveringVote _,
+                    Recovered _,
+                    Heartbeat _,
+                    ProbeAnswer _,
+                    InstallSnapshot _,
+                    TimeoutNow _ -> false;
+        };
     }
 }

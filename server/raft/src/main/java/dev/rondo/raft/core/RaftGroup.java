@@ -472,38 +472,49 @@ public final class RaftGroup {
     }
 
     private void handle(Message message) {
-        if (message instanceof Message.VoteRequest request) {
-            vote(request);
-        } else if (message instanceof Message.VoteAnswer answer) {
-            if (answer.isGranted() && isCampaigning(answer.ballot())) {
-                countVote(answer.from(), false);
+        switch (message) {
+            case Message.VoteRequest request -> vote(request);
+            case Message.VoteAnswer answer -> {
+                if (answer.isGranted() && isCampaigning(answer.ballot())) {
+                    countVote(answer.from(), false);
+                }
             }
-        } else if (message instanceof Message.RecoveringVote vote) {
-            if (isCampaigning(vote.ballot())) {
-                countVote(vote.from(), true);
+            case Message.RecoveringVote vote -> {
+                if (isCampaigning(vote.ballot())) {
+                    countVote(vote.from(), true);
+                }
             }
-        } else if (message instanceof Message.Recovered answer) {
-            if (recovery != null
-                    && (recovery.nonce() == answer.nonce() || !rules.contains(Rule.RECOVER_EACH_RESTART))) {
-                recovery = null;
+            case Message.Recovered answer -> {
+                if (recovery != null
+                        && (recovery.nonce() == answer.nonce() || !rules.contains(Rule.RECOVER_EACH_RESTART))) {
+                    recovery = null;
+                }
             }
-        } else if (message instanceof Message.NewerLog newer) {
-            catchUp(newer);
-        } else if (message instanceof Message.AppendRequest request) {
-            hear(request);
-            append(request);
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            hear(heartbeat);
-            answer(heartbeat);
-        } else if (message instanceof Message.InstallSnapshot request) {
-            hear(request);
-            install(request);
-        } else if (message instanceof Message.TimeoutNow) {
-            if (leadership == null && log.members().isVoter(self)) {
-                campaign(Message.Ballot.TRANSFER);
+            case Message.NewerLog newer -> catchUp(newer);
+            case Message.AppendRequest request -> {
+                hear(request);
+                append(request);
             }
-        } else if (leadership != null) {
-            leadership.receive(message);
+            case Message.Heartbeat heartbeat -> {
+                hear(heartbeat);
+                answer(heartbeat);
+            }
+            case Message.InstallSnapshot request -> {
+                hear(request);
+                install(request);
+            }
+            case Message.TimeoutNow _ -> {
+                if (leadership == null && log.members().isVoter(self)) {
+                    campaign(Message.Ballot.TRANSFER);
+                }
+            }
+            case Message.ToLeader answer -> {
+                if (leadership != null) {
+                    leadership.receive(answer);
+                }
+            }
+            case Message.Probe _, Message.ProbeAnswer _ ->
+                throw new IllegalStateException("a probe belongs to no term");
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.rondo.raft.node;
 
 import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Position;
 import dev.rondo.raft.core.RaftGroup;
 import dev.rondo.raft.core.Snapshot;
@@ -181,8 +182,9 @@ final class Applier {
         long lastIndex = appliedIndex;
         for (Entry entry : entries) {
             if (tail.isEmpty()) {
-                if (entry.content() instanceof Entry.Command command) {
-                    commands.add(command.bytes());
+                switch (entry.content()) {
+                    case Entry.Command command -> commands.add(command.bytes());
+                    case Entry.TermStart _, Members _ -> {}
                 }
             } else if (!isInState(entry)) {
                 diverged();

@@ -434,7 +434,7 @@ public final class RaftNode {
         if (group < 0 || group >= groups.length || !message.to().equals(identities.apply(group))) {
             return;
         }
-        if (groups[group] == null && !leaving.get(group) && isFromLeader(message)) {
+        if (groups[group] == null && !leaving.get(group) && message.isFromLeader()) {
             host(group, StoredState.ofNewcomer());
         }
         GroupDriver driver = groups[group];
@@ -442,12 +442,6 @@ public final class RaftNode {
             driver.receive(message);
             touch(driver);
         }
-    }
-
-    private static boolean isFromLeader(Message message) {
-        return message instanceof Message.AppendRequest
-                || message instanceof Message.Heartbeat
-                || message instanceof Message.InstallSnapshot;
     }
 
     private void end(@Nullable Throwable cause) {

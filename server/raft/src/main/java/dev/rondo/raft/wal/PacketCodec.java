@@ -25,26 +25,46 @@ public final class PacketCodec {
     private static final int MIN_ENTRY_BYTES = 3;
 
     private static final Ballot[] BALLOTS = Ballot.values();
+    private static final Intake[] INTAKES = Intake.values();
 
-    private static final int APPEND_REQUEST = 1;
-    private static final int APPENDED = 2;
-    private static final int APPEND_REJECTED = 3;
-    private static final int HEARTBEAT = 4;
-    private static final int HEARTBEAT_ANSWER = 5;
-    private static final int VOTE_REQUEST = 6;
-    private static final int VOTE_ANSWER = 7;
-    private static final int INSTALL_SNAPSHOT = 8;
-    private static final int TIMEOUT_NOW = 9;
-    private static final int LATER_TERM = 10;
-    private static final int NEWER_LOG = 11;
-    // Only groups that acknowledge before the sync send the next kinds.
-    private static final int RECEIVED = 12;
-    private static final int RECOVERING_VOTE = 13;
-    private static final int RECOVERING = 14;
-    private static final int RECOVERED = 15;
+    /** The kinds of messages, each with its code on the wire. */
+    private enum Kind {
+        APPEND_REQUEST(1),
+        APPENDED(2),
+        APPEND_REJECTED(3),
+        HEARTBEAT(4),
+        HEARTBEAT_ANSWER(5),
+        VOTE_REQUEST(6),
+        VOTE_ANSWER(7),
+        INSTALL_SNAPSHOT(8),
+        TIMEOUT_NOW(9),
+        LATER_TERM(10),
+        NEWER_LOG(11),
+        // Only groups that acknowledge before the sync send the next four kinds.
+        RECEIVED(12),
+        RECOVERING_VOTE(13),
+        RECOVERING(14),
+        RECOVERED(15),
+        PROBE(16),
+        PROBE_ANSWER(17);
 
-    private static final int PROBE = 16;
-    private static final int PROBE_ANSWER = 17;
+        private static final Kind[] ALL = values();
+
+        final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        static Kind of(int code) throws IOException {
+            for (Kind kind : ALL) {
+                if (kind.code == code) {
+                    return kind;
+                }
+            }
+            throw new IOException("a Raft message has the unknown kind " + code);
+        }
+    }
 
     private PacketCodec() {}
 
@@ -87,7 +107,7 @@ public final class PacketCodec {
             boolean isSamePair = previous != null
                     && message.from().equals(previous.from())
                     && message.to().equals(previous.to());
-            out.writeByte(kind(message) | (isSamePair ? 0 : WITH_MEMBERS));
+            out.writeByte(kind(message).code | (isSamePair ? 0 : WITH_MEMBERS));
             out.writeVarint(each.group());
             if (!isSamePair) {
                 RaftCodec.writeMember(out, message.from());
@@ -124,89 +144,80 @@ public final class PacketCodec {
             if (from == null || to == null) {
                 throw new IOException("the first message of a Raft packet has no sender");
             }
-            messages.add(new GroupMessage(group, readMessage(in, kind & ~WITH_MEMBERS, from, to)));
+            messages.add(new GroupMessage(group, readMessage(in, Kind.of(kind & ~WITH_MEMBERS), from, to)));
         }
         return messages;
     }
 
-    private static int kind(Message message) {
-        if (message instanceof Message.AppendRequest) {
-            return APPEND_REQUEST;
-        } else if (message instanceof Message.Appended) {
-            return APPENDED;
-        } else if (message instanceof Message.AppendRejected) {
-            return APPEND_REJECTED;
-        } else if (message instanceof Message.Heartbeat) {
-            return HEARTBEAT;
-        } else if (message instanceof Message.HeartbeatAnswer) {
-            return HEARTBEAT_ANSWER;
-        } else if (message instanceof Message.VoteRequest) {
-            return VOTE_REQUEST;
-        } else if (message instanceof Message.VoteAnswer) {
-            return VOTE_ANSWER;
-        } else if (message instanceof Message.InstallSnapshot) {
-            return INSTALL_SNAPSHOT;
-        } else if (message instanceof Message.NewerLog) {
-            return NEWER_LOG;
-        } else if (message instanceof Message.Received) {
-            return RECEIVED;
-        } else if (message instanceof Message.RecoveringVote) {
-            return RECOVERING_VOTE;
-        } else if (message instanceof Message.Recovering) {
-            return RECOVERING;
-        } else if (message instanceof Message.Recovered) {
-            return RECOVERED;
-        } else if (message instanceof Message.Probe) {
-            return PROBE;
-        } else if (message instanceof Message.ProbeAnswer) {
-            return PROBE_ANSWER;
-        }
-        return message instanceof Message.TimeoutNow ? TIMEOUT_NOW : LATER_TERM;
+    private static Kind kind(Message message) {
+        return switch (message) {
+            case Message.AppendRequest _ -> Kind.APPEND_REQUEST;
+            case Message.Appended _ -> Kind.APPENDED;
+            case Message.AppendRejected _ -> Kind.APPEND_REJECTED;
+            case Message.Heartbeat _ -> Kind.HEARTBEAT;
+            case Message.HeartbeatAnswer _ -> Kind.HEARTBEAT_ANSWER;
+            case Message.VoteRequest _ -> Kind.VOTE_REQUEST;
+            case Message.VoteAnswer _ -> Kind.VOTE_ANSWER;
+            case Message.InstallSnapshot _ -> Kind.INSTALL_SNAPSHOT;
+            case Message.TimeoutNow _ -> Kind.TIMEOUT_NOW;
+            case Message.LaterTerm _ -> Kind.LATER_TERM;
+            case Message.NewerLog _ -> Kind.NEWER_LOG;
+            case Message.Received _ -> Kind.RECEIVED;
+            case Message.RecoveringVote _ -> Kind.RECOVERING_VOTE;
+            case Message.Recovering _ -> Kind.RECOVERING;
+            case Message.Recovered _ -> Kind.RECOVERED;
+            case Message.Probe _ -> Kind.PROBE;
+            case Message.ProbeAnswer _ -> Kind.PROBE_ANSWER;
+        };
     }
 
     private static void writeFields(Pieces pieces, Message message) {
         ByteWriter out = pieces.out;
-        if (message instanceof Message.AppendRequest request) {
-            RaftCodec.writePosition(out, request.previous());
-            writeEntries(pieces, request.entries());
-            out.writeVarint(request.commitIndex());
-        } else if (message instanceof Message.Appended answer) {
-            out.writeVarint(answer.index());
-        } else if (message instanceof Message.AppendRejected answer) {
-            out.writeVarint(answer.previousIndex());
-            RaftCodec.writePosition(out, answer.hint());
-        } else if (message instanceof Message.Heartbeat heartbeat) {
-            out.writeVarint(heartbeat.commitIndex());
-            out.writeVarint(heartbeat.round());
-            RaftCodec.writeBoolean(out, heartbeat.isBlocked());
-        } else if (message instanceof Message.HeartbeatAnswer answer) {
-            out.writeVarint(answer.round());
-            out.writeByte(answer.intake().ordinal());
-            RaftCodec.writeBoolean(out, answer.isOnProbation());
-        } else if (message instanceof Message.Probe probe) {
-            out.writeVarint(probe.paddingBytes());
-            out.write(new byte[probe.paddingBytes()], 0, probe.paddingBytes());
-        } else if (message instanceof Message.VoteRequest request) {
-            out.writeByte(request.ballot().ordinal());
-            RaftCodec.writePosition(out, request.last());
-        } else if (message instanceof Message.VoteAnswer answer) {
-            out.writeByte(answer.ballot().ordinal());
-            RaftCodec.writeBoolean(out, answer.isGranted());
-        } else if (message instanceof Message.InstallSnapshot request) {
-            RaftCodec.writeSnapshot(out, request.snapshot());
-        } else if (message instanceof Message.NewerLog newer) {
-            RaftCodec.writePosition(out, newer.last());
-            RaftCodec.writeSnapshot(out, newer.start());
-            RaftCodec.writePosition(out, newer.previous());
-            writeEntries(pieces, newer.entries());
-        } else if (message instanceof Message.Received answer) {
-            out.writeVarint(answer.index());
-        } else if (message instanceof Message.RecoveringVote vote) {
-            out.writeByte(vote.ballot().ordinal());
-        } else if (message instanceof Message.Recovering request) {
-            out.writeLong(request.nonce());
-        } else if (message instanceof Message.Recovered answer) {
-            out.writeLong(answer.nonce());
+        switch (message) {
+            case Message.AppendRequest request -> {
+                RaftCodec.writePosition(out, request.previous());
+                writeEntries(pieces, request.entries());
+                out.writeVarint(request.commitIndex());
+            }
+            case Message.Appended answer -> out.writeVarint(answer.index());
+            case Message.AppendRejected answer -> {
+                out.writeVarint(answer.previousIndex());
+                RaftCodec.writePosition(out, answer.hint());
+            }
+            case Message.Heartbeat heartbeat -> {
+                out.writeVarint(heartbeat.commitIndex());
+                out.writeVarint(heartbeat.round());
+                RaftCodec.writeBoolean(out, heartbeat.isBlocked());
+            }
+            case Message.HeartbeatAnswer answer -> {
+                out.writeVarint(answer.round());
+                out.writeByte(answer.intake().ordinal());
+                RaftCodec.writeBoolean(out, answer.isOnProbation());
+            }
+            case Message.Probe probe -> {
+                out.writeVarint(probe.paddingBytes());
+                out.write(new byte[probe.paddingBytes()], 0, probe.paddingBytes());
+            }
+            case Message.VoteRequest request -> {
+                out.writeByte(request.ballot().ordinal());
+                RaftCodec.writePosition(out, request.last());
+            }
+            case Message.VoteAnswer answer -> {
+                out.writeByte(answer.ballot().ordinal());
+                RaftCodec.writeBoolean(out, answer.isGranted());
+            }
+            case Message.InstallSnapshot request -> RaftCodec.writeSnapshot(out, request.snapshot());
+            case Message.NewerLog newer -> {
+                RaftCodec.writePosition(out, newer.last());
+                RaftCodec.writeSnapshot(out, newer.start());
+                RaftCodec.writePosition(out, newer.previous());
+                writeEntries(pieces, newer.entries());
+            }
+            case Message.Received answer -> out.writeVarint(answer.index());
+            case Message.RecoveringVote vote -> out.writeByte(vote.ballot().ordinal());
+            case Message.Recovering request -> out.writeLong(request.nonce());
+            case Message.Recovered answer -> out.writeLong(answer.nonce());
+            case Message.ProbeAnswer _, Message.TimeoutNow _, Message.LaterTerm _ -> {}
         }
     }
 
@@ -215,7 +226,7 @@ public final class PacketCodec {
         entries.forEach(entry -> RaftCodec.writeEntry(pieces.out, entry, pieces::add));
     }
 
-    private static Message readMessage(ByteReader in, int kind, MemberId from, MemberId to) throws IOException {
+    private static Message readMessage(ByteReader in, Kind kind, MemberId from, MemberId to) throws IOException {
         long term = in.readVarint();
         return switch (kind) {
             case APPEND_REQUEST ->
@@ -248,7 +259,6 @@ public final class PacketCodec {
             case RECOVERING_VOTE -> new Message.RecoveringVote(from, to, term, readBallot(in));
             case RECOVERING -> new Message.Recovering(from, to, term, in.readLong());
             case RECOVERED -> new Message.Recovered(from, to, term, in.readLong());
-            default -> throw new IOException("a Raft message has the unknown kind " + kind);
         };
     }
 
@@ -271,9 +281,9 @@ public final class PacketCodec {
 
     private static Intake readIntake(ByteReader in) throws IOException {
         int number = in.readByte();
-        if (number >= Intake.values().length) {
+        if (number >= INTAKES.length) {
             throw new IOException("unknown intake " + number);
         }
-        return Intake.values()[number];
+        return INTAKES[number];
     }
 }

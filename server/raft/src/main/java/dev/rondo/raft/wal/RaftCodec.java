@@ -19,9 +19,29 @@ import java.util.function.Consumer;
 public final class RaftCodec {
     private static final int MEMBER_BYTES = 2 * Long.BYTES;
 
-    private static final int COMMAND = 0;
-    private static final int TERM_START = 1;
-    private static final int MEMBERS = 2;
+    /** The kinds of entries, each with its code on disk and on the wire. */
+    private enum EntryKind {
+        COMMAND(0),
+        TERM_START(1),
+        MEMBERS(2);
+
+        private static final EntryKind[] ALL = values();
+
+        final int code;
+
+        EntryKind(int code) {
+            this.code = code;
+        }
+
+        static EntryKind of(int code) throws IOException {
+            for (EntryKind kind : ALL) {
+                if (kind.code == code) {
+                    return kind;
+                }
+            }
+            throw new IOException("an entry has the unknown kind " + code);
+        }
+    }
 
     private RaftCodec() {}
 
@@ -49,27 +69,27 @@ public final class RaftCodec {
     static void writeEntry(ByteWriter out, Entry entry, Consumer<ByteBuffer> commands) {
         out.writeVarint(entry.index());
         out.writeVarint(entry.term());
-        if (entry.content() instanceof Entry.Command command) {
-            out.writeByte(COMMAND);
-            out.writeVarint(command.bytes().remaining());
-            commands.accept(command.bytes());
-        } else if (entry.content() instanceof Members members) {
-            out.writeByte(MEMBERS);
-            writeMembers(out, members);
-        } else {
-            out.writeByte(TERM_START);
+        switch (entry.content()) {
+            case Entry.Command command -> {
+                out.writeByte(EntryKind.COMMAND.code);
+                out.writeVarint(command.bytes().remaining());
+                commands.accept(command.bytes());
+            }
+            case Members members -> {
+                out.writeByte(EntryKind.MEMBERS.code);
+                writeMembers(out, members);
+            }
+            case Entry.TermStart _ -> out.writeByte(EntryKind.TERM_START.code);
         }
     }
 
     static Entry readEntry(ByteReader in) throws IOException {
         long index = in.readVarint();
         long term = in.readVarint();
-        int kind = in.readByte();
-        Entry.Content content = switch (kind) {
+        Entry.Content content = switch (EntryKind.of(in.readByte())) {
             case COMMAND -> new Entry.Command(in.readBytes(in.readCount(1)));
             case TERM_START -> new Entry.TermStart();
             case MEMBERS -> readMembers(in);
-            default -> throw new IOException("an entry has the unknown kind " + kind);
         };
         return new Entry(index, term, content);
     }

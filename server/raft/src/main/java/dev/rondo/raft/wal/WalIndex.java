@@ -82,21 +82,20 @@ final class WalIndex {
     void apply(long position, ByteReader record) throws IOException {
         int sizeBytes = SegmentWriter.LENGTH_BYTES + record.remaining();
         GroupIndex.Place place = new GroupIndex.Place(position, sizeBytes, record.checksum());
-        int kind = record.readByte();
-        switch (kind) {
-            case WalRecords.ENTRY -> known(record.readIntVarint()).append(record.readVarint(), place);
-            case WalRecords.COPY -> known(record.readIntVarint()).move(record.readVarint(), place);
-            case WalRecords.STATE ->
+        switch (WalRecords.Kind.of(record.readByte())) {
+            case ENTRY -> known(record.readIntVarint()).append(record.readVarint(), place);
+            case COPY -> known(record.readIntVarint()).move(record.readVarint(), place);
+            case STATE ->
                 groups.computeIfAbsent(record.readIntVarint(), group -> new GroupIndex(this::use))
                         .change(WalRecords.readState(record));
-            case WalRecords.FORGET -> {
+            case FORGET -> {
                 int group = record.readIntVarint();
                 known(group).clear();
                 groups.remove(group);
             }
-            case WalRecords.ALL_STATES -> hasAllStates = true;
-            case WalRecords.SEAL -> throw new IOException("the next file is missing");
-            default -> throw new IOException("a record has the unknown kind " + kind);
+            case ALL_STATES -> hasAllStates = true;
+            case SEAL -> throw new IOException("the next file is missing");
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 
@@ -110,11 +109,12 @@ final class WalIndex {
 
     /** Whether a record is an entry that is still needed, and the newest copy of it. */
     boolean isLiveEntry(long position, ByteReader record) throws IOException {
-        int kind = record.readByte();
-        if (kind != WalRecords.ENTRY && kind != WalRecords.COPY) {
-            return false;
-        }
-        GroupIndex index = groups.get(record.readIntVarint());
-        return index != null && index.position(record.readVarint()) == position;
+        return switch (WalRecords.Kind.of(record.readByte())) {
+            case ENTRY, COPY -> {
+                GroupIndex index = groups.get(record.readIntVarint());
+                yield index != null && index.position(record.readVarint()) == position;
+            }
+            case STATE, FORGET, ALL_STATES, SEAL -> false;
+        };
     }
 }

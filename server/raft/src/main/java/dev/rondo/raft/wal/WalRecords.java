@@ -3,32 +3,45 @@ package dev.rondo.raft.wal;
 import dev.rondo.raft.core.Entry;
 import java.io.IOException;
 
-/**
- * The byte forms of the records in a WAL. Each has a byte for its kind, and then what the table says. Stateless; any
- * thread.
- *
- * <table>
- *   <caption>The kinds of records</caption>
- *   <tr><td>{@link #STATE}</td><td>group and {@link GroupState}. Removes the entries that it does not include</td></tr>
- *   <tr><td>{@link #ENTRY}</td><td>group and entry. Replaces all entries of the group from its index on</td></tr>
- *   <tr><td>{@link #COPY}</td><td>the same as an ENTRY that is still needed. Replaces nothing else</td></tr>
- *   <tr><td>{@link #FORGET}</td><td>group</td></tr>
- *   <tr><td>{@link #ALL_STATES}</td><td>nothing. The STATE of each group is in the segment before this record</td></tr>
- *   <tr><td>{@link #SEAL}</td><td>nothing. The WAL continues in another segment</td></tr>
- * </table>
- */
+/** The byte forms of the records in a WAL. Each has a byte for its kind, and then its fields. Stateless; any thread. */
 final class WalRecords {
-    static final int STATE = 1;
-    static final int ENTRY = 2;
-    static final int COPY = 3;
-    static final int FORGET = 4;
-    static final int ALL_STATES = 5;
-    static final int SEAL = 6;
+    /** The kinds of records, each with its fields and its code on disk. */
+    enum Kind {
+        /** Group and {@link GroupState}. Removes the entries that it does not include. */
+        STATE(1),
+        /** Group and entry. Replaces all entries of the group from its index on. */
+        ENTRY(2),
+        /** The same as an ENTRY that is still needed. Replaces nothing else. */
+        COPY(3),
+        /** Group. */
+        FORGET(4),
+        /** No fields. The STATE of each group is in the segment before this record. */
+        ALL_STATES(5),
+        /** No fields. The WAL continues in another segment. */
+        SEAL(6);
+
+        private static final Kind[] ALL = values();
+
+        final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        static Kind of(int code) throws IOException {
+            for (Kind kind : ALL) {
+                if (kind.code == code) {
+                    return kind;
+                }
+            }
+            throw new IOException("a record has the unknown kind " + code);
+        }
+    }
 
     private WalRecords() {}
 
     static void writeState(ByteWriter out, int group, GroupState state) {
-        out.writeByte(STATE);
+        out.writeByte(Kind.STATE.code);
         out.writeVarint(group);
         RaftCodec.writeHardState(out, state.hardState());
         RaftCodec.writeSnapshot(out, state.snapshot());
@@ -41,7 +54,7 @@ final class WalRecords {
     }
 
     static void writeEntry(ByteWriter out, int group, Entry entry) {
-        out.writeByte(ENTRY);
+        out.writeByte(Kind.ENTRY.code);
         out.writeVarint(group);
         RaftCodec.writeEntry(out, entry);
     }
@@ -56,20 +69,20 @@ final class WalRecords {
     /** Writes a copy of a record that is an ENTRY or a COPY. */
     static void writeCopy(ByteWriter out, ByteReader record) throws IOException {
         record.readByte();
-        out.writeByte(COPY);
+        out.writeByte(Kind.COPY.code);
         record.copyTo(out);
     }
 
     static void writeForget(ByteWriter out, int group) {
-        out.writeByte(FORGET);
+        out.writeByte(Kind.FORGET.code);
         out.writeVarint(group);
     }
 
     static void writeAllStates(ByteWriter out) {
-        out.writeByte(ALL_STATES);
+        out.writeByte(Kind.ALL_STATES.code);
     }
 
     static void writeSeal(ByteWriter out) {
-        out.writeByte(SEAL);
+        out.writeByte(Kind.SEAL.code);
     }
 }

@@ -213,15 +213,19 @@ public final class WriteAheadLog implements GroupStore {
     private void append(Change record) throws IOException {
         int group = record.group();
         GroupState state = index.state(group);
-        if (record instanceof Step step) {
-            append(group, state, step.output());
-        } else if (record instanceof Checkpoint checkpoint) {
-            if (checkpoint.snapshot().index() > state.snapshot().index()) {
-                append(group, state.with(checkpoint.snapshot()));
+        switch (record) {
+            case Step step -> append(group, state, step.output());
+            case Checkpoint checkpoint -> {
+                if (checkpoint.snapshot().index() > state.snapshot().index()) {
+                    append(group, state.with(checkpoint.snapshot()));
+                }
             }
-        } else if (index.groups().containsKey(group)) {
-            WalRecords.writeForget(writer.beginRecord(), group);
-            endRecord();
+            case Forget _ -> {
+                if (index.groups().containsKey(group)) {
+                    WalRecords.writeForget(writer.beginRecord(), group);
+                    endRecord();
+                }
+            }
         }
     }
 

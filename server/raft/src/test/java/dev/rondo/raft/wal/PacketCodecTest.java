@@ -81,7 +81,9 @@ class PacketCodecTest {
         List<GroupMessage> all = inGroups(MESSAGES);
         assertEquals(all, decode(encode(all)));
         assertEquals(
-                Message.class.getPermittedSubclasses().length,
+                Stream.of(Message.class.getDeclaredClasses())
+                        .filter(Class::isRecord)
+                        .count(),
                 MESSAGES.stream().map(Message::getClass).distinct().count());
     }
 

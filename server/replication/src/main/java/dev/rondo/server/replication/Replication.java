@@ -211,12 +211,14 @@ public final class Replication implements SlotHistory, StreamEndpoint {
             return;
         }
         switch (message.getKindCase()) {
-            case ACKNOWLEDGEMENT, REFUSED_STREAM -> streams.answered(from.id(), message, this::acknowledge);
+            case ACKNOWLEDGEMENT -> streams.acknowledged(from.id(), message.getAcknowledgement(), this::acknowledge);
+            case REFUSED_STREAM -> streams.refused(from.id(), message.getRefusedStream());
             case HANDOVER_ANSWERS ->
                 sync.answered(from.id(), message.getHandoverAnswers().getTakenMap());
             case MERGE_ANSWER -> sync.mergeAnswered(message.getMergeAnswer());
             case SERVED -> message.getServed().getSlotsList().forEach(slot -> listener.served(from, slot));
             case KIND_NOT_SET -> throw new IllegalArgumentException("a control message of an unknown kind");
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 

@@ -222,7 +222,20 @@ final class ReplicationReceiver implements IncomingStreams.Handler, AutoCloseabl
                 case HANDOVER -> reader.undrop(takeovers.handover(from, record, answers));
                 case MERGE_ENTRIES -> merges.entries(from, record);
                 case MERGE_END -> merges.end(from, record);
-                default -> messages.deliver(kind, record);
+                case HELLO, PUBLISH, SHARD_PUBLISH -> messages.deliver(kind, record);
+                case EFFECTS,
+                        STATES,
+                        SYNC_BEGIN,
+                        SYNC_ENTRIES,
+                        SYNC_PIECE,
+                        SYNC_END,
+                        CONTINUE,
+                        SYNC_DIFFERENCES,
+                        SYNC_CHANGES,
+                        SYNC_COMPARE,
+                        UNFOLLOW,
+                        CONFIRM -> throw new IllegalStateException(kind + " is for a replica");
+                case null -> throw new NullPointerException(); // with this case, javac demands all others
             }
         }
     }

@@ -244,9 +244,11 @@ public final class StateReplicator {
     }
 
     private static boolean needsAllMembersKnown(Requirement requirement) {
-        return requirement instanceof Requirement.Quorum
-                || requirement instanceof Requirement.Revocations users
-                        && !users.hasRevocations().test(StateDocument.EMPTY);
+        return switch (requirement) {
+            case Requirement.OneDisk _ -> false;
+            case Requirement.Quorum _ -> true;
+            case Requirement.Revocations users -> !users.hasRevocations().test(StateDocument.EMPTY);
+        };
     }
 
     /** What is missing although all present members have applied the change; empty if nothing is. */
@@ -258,11 +260,12 @@ public final class StateReplicator {
         if (disks == 0) {
             return "no node can write it to disk";
         }
-        if (waiter.requirement instanceof Requirement.Revocations users) {
-            return unrevoked(users.hasRevocations(), waiter.revision, members);
-        }
-        boolean isMinority = 2 * disks <= 1 + members.addresses().size();
-        return waiter.requirement instanceof Requirement.Quorum && isMinority ? "no majority has it on disk" : "";
+        return switch (waiter.requirement) {
+            case Requirement.OneDisk _ -> "";
+            case Requirement.Quorum _ ->
+                2 * disks <= 1 + members.addresses().size() ? "no majority has it on disk" : "";
+            case Requirement.Revocations users -> unrevoked(users.hasRevocations(), waiter.revision, members);
+        };
     }
 
     private String unrevoked(Predicate<StateDocument> hasRevocations, long revision, StateMembers members) {

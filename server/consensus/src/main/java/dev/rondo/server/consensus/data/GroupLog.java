@@ -338,9 +338,15 @@ public final class GroupLog {
         LeaderTerm last = tailTerm;
         for (ByteBuffer record : last == null ? List.<ByteBuffer>of() : last.uncommittedRecords()) {
             offset--;
-            if (LogRecord.decode(record) instanceof LogRecord.Write write) {
-                writes.add(write.effects());
-                write.effects().effects().forEach(effect -> markDirty(effect.command()));
+            switch (LogRecord.decode(record)) {
+                case LogRecord.Write write -> {
+                    writes.add(write.effects());
+                    write.effects().effects().forEach(effect -> markDirty(effect.command()));
+                }
+                case LogRecord.Repair _,
+                        LogRecord.Pieces _,
+                        LogRecord.Digests _,
+                        LogRecord.Script _ -> {} // they change no key of a leader
             }
         }
         tailTerm = null;

@@ -118,7 +118,7 @@ public final class GroupReplica {
     }
 
     private void peekKey(ByteBuffer record, BiConsumer<Slot, byte[]> visitor) {
-        if (LogRecord.kindOf(record) == LogRecord.WRITE) {
+        if (LogRecord.kindOf(record) == LogRecord.Kind.WRITE) {
             RecordReader fields = RecordReader.of(record);
             fields.skip(LogRecord.HEADER_BYTES);
             int slot = fields.slot();
@@ -139,19 +139,20 @@ public final class GroupReplica {
         if (offset != log.offset() + 1) {
             throw new IllegalStateException("record " + offset + " comes after " + log.offset());
         }
-        LogRecord record = LogRecord.decode(bytes);
-        if (record instanceof LogRecord.Write write) {
-            if (!repair.holds(bytes)) {
-                apply(write.effects());
+        switch (LogRecord.decode(bytes)) {
+            case LogRecord.Write write -> {
+                if (!repair.holds(bytes)) {
+                    apply(write.effects());
+                }
             }
-        } else if (record instanceof LogRecord.Repair header) {
-            repair.begin(header);
-        } else if (record instanceof LogRecord.Pieces pieces) {
-            repair.add(pieces);
-        } else if (record instanceof LogRecord.Script script) {
-            keys.apply(script);
-        } else if (record instanceof LogRecord.Digests digests && !repair.isReceiving()) {
-            Guard.run(logger, "Keys can't be compared with those of the primary", () -> scrub.compare(digests));
+            case LogRecord.Repair header -> repair.begin(header);
+            case LogRecord.Pieces pieces -> repair.add(pieces);
+            case LogRecord.Script script -> keys.apply(script);
+            case LogRecord.Digests digests -> {
+                if (!repair.isReceiving()) {
+                    Guard.run(logger, "Keys can't be compared with those of the primary", () -> scrub.compare(digests));
+                }
+            }
         }
         log.applied(offset);
     }

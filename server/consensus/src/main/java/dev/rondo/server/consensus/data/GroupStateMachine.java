@@ -120,7 +120,7 @@ final class GroupStateMachine {
             Iterator<ByteBuffer> rest = records.iterator();
             while (rest.hasNext()) {
                 ByteBuffer record = rest.next();
-                if (LogRecord.kindOf(record) == LogRecord.DIGESTS) { // they are no reason to kill a script
+                if (LogRecord.kindOf(record) == LogRecord.Kind.DIGESTS) { // they are no reason to kill a script
                     inTurn(() -> applyOne(record));
                 } else {
                     aheadOfScripts(() -> applyAll(record, rest));

@@ -18,13 +18,33 @@ import org.jspecify.annotations.Nullable;
  * counts all records since the group was founded.
  */
 public sealed interface LogRecord {
-    byte WRITE = 1;
-    byte REPAIR = 2;
-    byte SCRIPT = 3;
-    byte PIECES = 4;
-    byte DIGESTS = 5;
-
     int HEADER_BYTES = 1 + Long.BYTES;
+
+    /** The kinds of records, each with its code in the log. */
+    enum Kind {
+        WRITE(1),
+        REPAIR(2),
+        SCRIPT(3),
+        PIECES(4),
+        DIGESTS(5);
+
+        private static final Kind[] ALL = values();
+
+        final byte code;
+
+        Kind(int code) {
+            this.code = (byte) code;
+        }
+
+        static Kind of(byte code) {
+            for (Kind kind : ALL) {
+                if (kind.code == code) {
+                    return kind;
+                }
+            }
+            throw new IllegalArgumentException("unknown record kind " + code);
+        }
+    }
 
     /** A command, transaction or script. */
     record Write(EffectsRecord effects) implements LogRecord {}
@@ -32,7 +52,7 @@ public sealed interface LogRecord {
     /** Begins the primary's answer to a repair. The values follow as {@link Pieces}, as they were at this place. */
     record Repair(String source, List<KeyHeader> keys) implements LogRecord {
         RecordWriter encode() {
-            RecordWriter out = begin(REPAIR).bytes(Ascii.bytes(source)).number(keys.size());
+            RecordWriter out = begin(Kind.REPAIR).bytes(Ascii.bytes(source)).number(keys.size());
             for (KeyHeader key : keys) {
                 out.bytes(key.name.bytes()).number(key.values.size());
                 for (ValueHeader value : key.values) {
@@ -67,7 +87,8 @@ public sealed interface LogRecord {
      */
     record Digests(int keyspace, int firstSlot, List<Integer> slotSizes, List<KeyDigest> keys) implements LogRecord {
         RecordWriter encode() {
-            RecordWriter out = begin(DIGESTS).number(keyspace).number(firstSlot).number(slotSizes.size());
+            RecordWriter out =
+                    begin(Kind.DIGESTS).number(keyspace).number(firstSlot).number(slotSizes.size());
             slotSizes.forEach(out::number);
             out.number(keys.size());
             keys.forEach(
@@ -90,13 +111,13 @@ public sealed interface LogRecord {
     /** A script that EVAL has added to the cache. The body is null if SCRIPT FLUSH has emptied the cache. */
     record Script(byte @Nullable [] body) implements LogRecord {}
 
-    static RecordWriter begin(byte kind) {
-        return new RecordWriter().begin(kind).fixed(0);
+    static RecordWriter begin(Kind kind) {
+        return new RecordWriter().begin(kind.code).fixed(0);
     }
 
     /** Writes a {@link Write} without its offset. */
     static void encode(Effects effects, long nowMs, byte[] array, int at) {
-        array[at] = WRITE;
+        array[at] = Kind.WRITE.code;
         EffectsRecord.encode(effects, nowMs, array, at + HEADER_BYTES);
     }
 
@@ -104,8 +125,8 @@ public sealed interface LogRecord {
         ByteBuffer.wrap(array).putLong(at + 1, offset);
     }
 
-    static byte kindOf(ByteBuffer record) {
-        return record.get(0);
+    static Kind kindOf(ByteBuffer record) {
+        return Kind.of(record.get(0));
     }
 
     static long offsetOf(ByteBuffer record) {
@@ -114,7 +135,7 @@ public sealed interface LogRecord {
 
     static LogRecord decode(ByteBuffer record) {
         RecordReader fields = RecordReader.of(record);
-        byte kind = fields.next();
+        Kind kind = Kind.of(fields.next());
         fields.fixed();
         return switch (kind) {
             case WRITE -> new Write(EffectsRecord.read(fields.slot(), fields));
@@ -122,7 +143,6 @@ public sealed interface LogRecord {
             case PIECES -> new Pieces(fields);
             case DIGESTS -> Digests.decode(fields);
             case SCRIPT -> new Script(fields.hasMore() ? fields.bytes() : null);
-            default -> throw new IllegalArgumentException("unknown record kind " + kind);
         };
     }
 

@@ -182,7 +182,7 @@ final class RepairSender {
     }
 
     private RecordWriter nextRecord() {
-        RecordWriter record = LogRecord.begin(LogRecord.PIECES);
+        RecordWriter record = LogRecord.begin(LogRecord.Kind.PIECES);
         RdbWriter piece = RdbWriter.uncompressed();
         while (record.size() < RECORD_BYTES && !unsent.isEmpty()) {
             piece.reset();

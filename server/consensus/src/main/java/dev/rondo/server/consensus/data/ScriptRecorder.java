@@ -25,7 +25,7 @@ public final class ScriptRecorder implements ScriptCache.Listener {
     public void added(byte[] script) {
         LeaderTerm term = log.term();
         if (term != null && !isLogFull.getAsBoolean() && term.waitingBytes() + script.length <= MAX_WAITING_BYTES) {
-            log.append(term, LogRecord.begin(LogRecord.SCRIPT).bytes(script));
+            log.append(term, LogRecord.begin(LogRecord.Kind.SCRIPT).bytes(script));
         }
     }
 
@@ -33,7 +33,7 @@ public final class ScriptRecorder implements ScriptCache.Listener {
     public void flushed() {
         LeaderTerm term = log.term();
         if (term != null) {
-            log.append(term, LogRecord.begin(LogRecord.SCRIPT));
+            log.append(term, LogRecord.begin(LogRecord.Kind.SCRIPT));
         }
     }
 }

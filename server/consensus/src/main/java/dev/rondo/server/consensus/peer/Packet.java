@@ -35,10 +35,7 @@ public record Packet(List<GroupMessage> messages, long sizeBytes, boolean isBulk
         List<GroupMessage> urgent = new ArrayList<>();
         List<GroupMessage> withEntries = new ArrayList<>();
         for (GroupMessage each : messages) {
-            boolean hasEntries = each.message() instanceof Message.AppendRequest
-                    || each.message() instanceof Message.NewerLog
-                    || each.message() instanceof Message.Probe;
-            (hasEntries ? withEntries : urgent).add(each);
+            (each.message().hasPayload() ? withEntries : urgent).add(each);
         }
         List<Packet> packets = new ArrayList<>();
         pack(urgent, false, packets);

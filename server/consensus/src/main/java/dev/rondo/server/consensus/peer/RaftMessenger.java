@@ -8,7 +8,6 @@ import dev.rondo.raft.node.Network;
 import dev.rondo.raft.wal.PacketCodec;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.cluster.DirectMessages;
-import dev.rondo.server.pubsub.Kind;
 import dev.rondo.server.transport.Purpose;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -115,12 +114,10 @@ public final class RaftMessenger implements PeerSender, Network {
         receivers.put(kind, receiver);
     }
 
-    /** The same for a receiver that keeps the bytes. */
-    public void receiveCopies(Kind kind, BiConsumer<NodeId, byte[]> receiver) {
-        receive(
-                kind,
-                (from, buffer, offset, length) ->
-                        receiver.accept(from, Arrays.copyOfRange(buffer, offset, offset + length)));
+    /** Adapts a receiver that keeps the bytes. */
+    public static DirectMessages.Receiver withCopies(BiConsumer<NodeId, byte[]> receiver) {
+        return (from, buffer, offset, length) ->
+                receiver.accept(from, Arrays.copyOfRange(buffer, offset, offset + length));
     }
 
     /** Takes a message of another node. One that can't be used is logged. */

@@ -23,30 +23,29 @@ final class TransactionCodec {
 
     static byte[] encode(TransactionMessage message) {
         Envelope.Builder out = Envelope.newBuilder().setId(toProto(message.id()));
-        if (message instanceof TransactionMessage.Reserve reserve) {
-            out.setReserve(Reserve.newBuilder()
-                    .setMayWait(reserve.mayWait())
-                    .setWatching(reserve.isWatching())
-                    .addAllKeys(map(reserve.keys(), TransactionCodec::wrap)));
-        } else if (message instanceof TransactionMessage.Reserved reserved) {
-            out.setReserved(Reserved.newBuilder()
-                    .setGroup(reserved.group())
-                    .setFull(reserved.isFull())
-                    .addAllReservations(map(reserved.reservations(), TransactionCodec::toProto))
-                    .addAllKeys(map(reserved.copies(), TransactionCodec::toProto)));
-        } else if (message instanceof TransactionMessage.Refused refused) {
-            out.setRefusal(refused.reason().ordinal());
-        } else if (message instanceof TransactionMessage.Apply apply) {
-            out.setApply(Apply.newBuilder()
-                    .setGroup(apply.group())
-                    .addAllEffects(map(apply.effects(), TransactionCodec::toProto)));
-        } else if (message instanceof TransactionMessage.Applied applied) {
-            out.setAppliedGroup(applied.group());
-        } else if (message instanceof TransactionMessage.Release release) {
-            out.setRelease(
-                    Release.newBuilder().addAllReservations(map(release.reservations(), TransactionCodec::toProto)));
-        } else if (message instanceof TransactionMessage.Inquiry inquiry) {
-            out.setInquiry(toProto(inquiry.reservation()));
+        switch (message) {
+            case TransactionMessage.Reserve reserve ->
+                out.setReserve(Reserve.newBuilder()
+                        .setMayWait(reserve.mayWait())
+                        .setWatching(reserve.isWatching())
+                        .addAllKeys(map(reserve.keys(), TransactionCodec::wrap)));
+            case TransactionMessage.Reserved reserved ->
+                out.setReserved(Reserved.newBuilder()
+                        .setGroup(reserved.group())
+                        .setFull(reserved.isFull())
+                        .addAllReservations(map(reserved.reservations(), TransactionCodec::toProto))
+                        .addAllKeys(map(reserved.copies(), TransactionCodec::toProto)));
+            case TransactionMessage.Refused refused ->
+                out.setRefusal(refused.reason().ordinal());
+            case TransactionMessage.Apply apply ->
+                out.setApply(Apply.newBuilder()
+                        .setGroup(apply.group())
+                        .addAllEffects(map(apply.effects(), TransactionCodec::toProto)));
+            case TransactionMessage.Applied applied -> out.setAppliedGroup(applied.group());
+            case TransactionMessage.Release release ->
+                out.setRelease(Release.newBuilder()
+                        .addAllReservations(map(release.reservations(), TransactionCodec::toProto)));
+            case TransactionMessage.Inquiry inquiry -> out.setInquiry(toProto(inquiry.reservation()));
         }
         return out.build().toByteArray();
     }

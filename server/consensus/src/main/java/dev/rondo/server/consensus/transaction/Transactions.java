@@ -124,20 +124,14 @@ public final class Transactions implements SlotTransactions {
     }
 
     private void take(NodeId from, TransactionMessage message) {
-        if (message instanceof TransactionMessage.Reserve request) {
-            participant.reserve(from, request);
-        } else if (message instanceof TransactionMessage.Reserved answer) {
-            coordinator.reserved(from, answer);
-        } else if (message instanceof TransactionMessage.Refused answer) {
-            coordinator.refused(answer);
-        } else if (message instanceof TransactionMessage.Apply request) {
-            participant.apply(from, request);
-        } else if (message instanceof TransactionMessage.Applied answer) {
-            publisher.applied(answer);
-        } else if (message instanceof TransactionMessage.Release request) {
-            participant.release(request);
-        } else if (message instanceof TransactionMessage.Inquiry question) {
-            coordinator.asked(from, question);
+        switch (message) {
+            case TransactionMessage.Reserve request -> participant.reserve(from, request);
+            case TransactionMessage.Reserved answer -> coordinator.reserved(from, answer);
+            case TransactionMessage.Refused answer -> coordinator.refused(answer);
+            case TransactionMessage.Apply request -> participant.apply(from, request);
+            case TransactionMessage.Applied answer -> publisher.applied(answer);
+            case TransactionMessage.Release request -> participant.release(request);
+            case TransactionMessage.Inquiry question -> coordinator.asked(from, question);
         }
     }
 }

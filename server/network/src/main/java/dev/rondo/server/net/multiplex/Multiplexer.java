@@ -149,11 +149,15 @@ public final class Multiplexer {
     // ---- reading ----
 
     private void received(FrameType type, long number, int size, ByteBuf body) throws ProtocolException {
-        StreamChannel stream = streams.get(number);
-        if (type == FrameType.OPEN) {
-            accept(number);
-        } else if (stream != null) {
-            stream.received(type, size, body);
+        switch (type) {
+            case OPEN -> accept(number);
+            case DATA, CREDIT, MARK, END, CLOSE, PING -> {
+                StreamChannel stream = streams.get(number);
+                if (stream != null) {
+                    stream.received(type, size, body);
+                }
+            }
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 

@@ -73,6 +73,7 @@ public final class StreamChannel extends AbstractChannel {
             case END -> signal(ChannelInputShutdownEvent.INSTANCE);
             case CLOSE -> closedByPeer();
             case OPEN, PING -> throw new ProtocolException(type + " is not meant for a stream");
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 

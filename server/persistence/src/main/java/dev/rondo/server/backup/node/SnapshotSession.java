@@ -202,6 +202,7 @@ final class SnapshotSession implements SnapshotLink {
             }
             case READ -> stream();
             case DONE -> noteBackup(request.argument);
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
         return EMPTY;
     }

@@ -42,14 +42,18 @@ final class PeerRequests {
     }
 
     void received(NodeId from, SafetyMessage message) {
-        if (message.hasRequest()) {
-            handler.apply(message.getRequest())
-                    .thenAccept(reply -> send(from, message.toBuilder().setReply(reply)));
-            return;
-        }
-        CompletableFuture<Reply> reply = waiting.get(message.getId());
-        if (reply != null && message.hasReply()) {
-            reply.complete(message.getReply());
+        switch (message.getKindCase()) {
+            case REQUEST ->
+                handler.apply(message.getRequest())
+                        .thenAccept(reply -> send(from, message.toBuilder().setReply(reply)));
+            case REPLY -> {
+                CompletableFuture<Reply> reply = waiting.get(message.getId());
+                if (reply != null) {
+                    reply.complete(message.getReply());
+                }
+            }
+            case KIND_NOT_SET -> {} // from a newer release
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 

@@ -9,6 +9,7 @@ import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.stream.PeerStream;
 import dev.rondo.server.replication.stream.RecordKind;
+import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -170,11 +171,17 @@ public final class EffectPublisher implements Journal {
         record.end();
     }
 
-    /** The byte before each part of a STATES record. */
-    public static final class StateMark {
-        static final byte KEY = 0;
-        public static final byte CLEAR = 1;
+    /** The byte before each part of a STATES record. It is the index of the constant, so the order must stay. */
+    public enum StateMark {
+        /** A {@link KeyState} follows. */
+        KEY,
+        /** The slot was emptied. */
+        CLEAR;
 
-        private StateMark() {}
+        private static final StateMark[] ALL = values();
+
+        public static StateMark read(RecordReader record) {
+            return record.oneOf(ALL, "mark of a state");
+        }
     }
 }

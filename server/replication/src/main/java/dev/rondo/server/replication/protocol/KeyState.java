@@ -26,15 +26,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record KeyState(
         byte[] key, long version, long expireAtMs, @Nullable Object value, boolean isFlush) {
-    private static final byte ABSENT = 0;
-    private static final byte PRESENT = 1;
-    private static final byte FLUSHED = 2;
+    /** The first byte of a state is the index of its form, so the order must stay. */
+    private enum Form {
+        ABSENT,
+        PRESENT,
+        FLUSHED
+    }
+
+    private static final Form[] FORMS = Form.values();
     private static final byte[] EVERY_KEY = {};
 
     public static void write(RecordWriter record, Entry entry) {
         byte[] array = entry.array();
         int keyEnd = entry.keyEnd();
-        record.put(PRESENT).bytes(array, entry.keyStart(), keyEnd - entry.keyStart());
+        record.put(Form.PRESENT).bytes(array, entry.keyStart(), keyEnd - entry.keyStart());
         record.number(entry.version()).number(entry.expireAtMs() + 1);
         if (entry.isPackedString()) {
             record.string(array, keyEnd, entry.valueEnd() - keyEnd);
@@ -44,20 +49,20 @@ public record KeyState(
     }
 
     public static void writeAbsent(RecordWriter record, byte[] key, long version) {
-        record.put(ABSENT).bytes(key).number(version);
+        record.put(Form.ABSENT).bytes(key).number(version);
     }
 
     public static void writeFlush(RecordWriter record, long version) {
-        record.put(FLUSHED).number(version);
+        record.put(Form.FLUSHED).number(version);
     }
 
     public static KeyState read(RecordReader record, DataTypes types) {
-        byte form = record.next();
-        byte[] key = form == FLUSHED ? EVERY_KEY : record.bytes();
-        long version = record.number();
-        long expireAtMs = form == PRESENT ? record.number() - 1 : Entry.NO_EXPIRY;
-        Object value = form == PRESENT ? record.value(types) : null;
-        return new KeyState(key, version, expireAtMs, value, form == FLUSHED);
+        return switch (record.oneOf(FORMS, "form of a key's state")) {
+            case ABSENT -> new KeyState(record.bytes(), record.number(), Entry.NO_EXPIRY, null, false);
+            case PRESENT ->
+                new KeyState(record.bytes(), record.number(), record.number() - 1, record.value(types), false);
+            case FLUSHED -> new KeyState(EVERY_KEY, record.number(), Entry.NO_EXPIRY, null, true);
+        };
     }
 
     public static KeyState of(ArrivingValue.Whole whole) {

@@ -25,7 +25,7 @@ public record SyncRequest(
         Form form,
         @Nullable Term term,
         @Nullable SlotDigest digest) {
-    /** How a replica describes its entries. */
+    /** How a replica describes its entries. The wire has the index of the constant, so the order must stay. */
     public enum Form {
         /** It has no entries. */
         EMPTY,
@@ -40,7 +40,7 @@ public record SyncRequest(
     private static final Form[] FORMS = Form.values();
 
     public void write(RecordWriter record) {
-        record.number(slot).number(sequence).number(version).put((byte) form.ordinal());
+        record.number(slot).number(sequence).number(version).put(form);
         if (digest != null) {
             digest.write(record.fixed(number));
         } else if (term != null) {
@@ -60,12 +60,9 @@ public record SyncRequest(
         int slot = record.slot();
         long sequence = record.number();
         long version = record.number();
-        int form = record.next();
-        if (form < 0 || form >= FORMS.length) {
-            throw new IllegalArgumentException("request of form " + form);
-        }
-        return switch (FORMS[form]) {
-            case EMPTY, WHOLE -> new SyncRequest(slot, 0, sequence, version, FORMS[form], null, null);
+        Form form = record.oneOf(FORMS, "form of a sync request");
+        return switch (form) {
+            case EMPTY, WHOLE -> new SyncRequest(slot, 0, sequence, version, form, null, null);
             case DIGEST -> {
                 long number = record.fixed();
                 yield new SyncRequest(

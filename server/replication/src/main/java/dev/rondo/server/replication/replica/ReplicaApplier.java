@@ -204,51 +204,59 @@ public final class ReplicaApplier {
         if (begins ? !requests.isAsked(state, from) : !state.isFrom(from)) {
             return false;
         }
-        switch (kind) {
-            case EFFECTS -> {
-                return effects(state, record);
-            }
-            case STATES -> {
-                return wholeStates(state, record);
-            }
-            case SYNC_BEGIN -> {
-                return wholeSlot(from, state, record);
-            }
-            case SYNC_CHANGES -> {
-                return changes(from, state, record);
-            }
-            case SYNC_DIFFERENCES -> {
-                return differences(from, state, record);
-            }
+        return switch (kind) {
+            case EFFECTS -> effects(state, record);
+            case STATES -> wholeStates(state, record);
+            case SYNC_BEGIN -> wholeSlot(from, state, record);
+            case SYNC_CHANGES -> changes(from, state, record);
+            case SYNC_DIFFERENCES -> differences(from, state, record);
             case SYNC_ENTRIES -> {
-                if (slot.isInSync()) { // the replica is complete, and this node has not asked for a full sync
-                    return true;
-                }
-                partArrived(from, state);
-                takeStates(record, key -> {
-                            key.copyTo(slot);
-                            unsynced.came(slot, key.key());
-                        })
-                        .tell(journal, slot);
-                state.sync().updateReservation();
+                entries(from, state, record);
+                yield true;
             }
-            case SYNC_PIECE -> piece(from, state, record);
-            case CONTINUE -> {
-                return goesOn(from, state, record);
+            case SYNC_PIECE -> {
+                piece(from, state, record);
+                yield true;
             }
-            case SYNC_END -> {
-                if (!unsynced.clear(slot)) {
-                    invalidateDiverged(state);
-                    return false;
-                }
-                synced(from, state);
+            case CONTINUE -> goesOn(from, state, record);
+            case SYNC_END -> endSync(from, state);
+            case CONFIRM -> slot.isInSync() && slot.position().sequence() >= record.number();
+            case UNFOLLOW -> {
+                invalidate(state);
+                yield true;
             }
-            case CONFIRM -> {
-                return slot.isInSync() && slot.position().sequence() >= record.number();
-            }
-            case UNFOLLOW -> invalidate(state);
-            default -> throw new IllegalArgumentException("unexpected record " + kind);
+            case SYNC_COMPARE,
+                    SYNC_REQUEST,
+                    HANDOVER,
+                    HELLO,
+                    MERGE_ENTRIES,
+                    MERGE_END,
+                    PUBLISH,
+                    SHARD_PUBLISH,
+                    MISSED -> throw new IllegalArgumentException("unexpected record " + kind);
+        };
+    }
+
+    private void entries(NodeId from, SlotState state, RecordReader record) {
+        Slot slot = state.slot();
+        if (slot.isInSync()) { // the replica is complete, and this node has not asked for a full sync
+            return;
         }
+        partArrived(from, state);
+        takeStates(record, key -> {
+                    key.copyTo(slot);
+                    unsynced.came(slot, key.key());
+                })
+                .tell(journal, slot);
+        state.sync().updateReservation();
+    }
+
+    private boolean endSync(NodeId from, SlotState state) {
+        if (!unsynced.clear(state.slot())) {
+            invalidateDiverged(state);
+            return false;
+        }
+        synced(from, state);
         return true;
     }
 
@@ -527,19 +535,23 @@ public final class ReplicaApplier {
         ReplacedKeys replaced = new ReplacedKeys();
         boolean cleared = false;
         while (record.hasMore()) {
-            if (record.next() == EffectPublisher.StateMark.CLEAR) {
-                slot.flush(version, false);
-                unsynced.clear(slot);
-                cleared = true;
-                continue;
+            switch (EffectPublisher.StateMark.read(record)) {
+                case CLEAR -> {
+                    slot.flush(version, false);
+                    unsynced.clear(slot);
+                    cleared = true;
+                }
+                case KEY -> {
+                    KeyState key = KeyState.read(record, types);
+                    key.applyTo(slot);
+                    unsynced.came(slot, key.key());
+                    if (StoredKey.isWildcard(key.key())) {
+                        unsynced.flushed(slot, StoredKey.databaseOf(key.key()));
+                    }
+                    replaced.add(key);
+                }
+                case null -> throw new NullPointerException(); // with this case, javac demands all others
             }
-            KeyState key = KeyState.read(record, types);
-            key.applyTo(slot);
-            unsynced.came(slot, key.key());
-            if (StoredKey.isWildcard(key.key())) {
-                unsynced.flushed(slot, StoredKey.databaseOf(key.key()));
-            }
-            replaced.add(key);
         }
         slot.position().sequence(sequence, version);
         if (cleared) {

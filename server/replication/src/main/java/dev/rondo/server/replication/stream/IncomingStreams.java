@@ -75,14 +75,16 @@ public final class IncomingStreams {
             return;
         }
         int header = PeerStream.HEADER_BYTES;
+        boolean wantsAnswer;
         try {
+            wantsAnswer = ReplicationMessages.wantsAnswer(message);
             handler.apply(from, reader, records -> reader.read(at, message, header, length - header, records));
         } catch (RuntimeException | Error e) {
             log.error("The stream from {} can't be applied; its slots will be synced anew", from.hex(), e);
             refuse(from, reader, streamId);
             return;
         }
-        if (message[0] == ReplicationMessages.STREAM) {
+        if (wantsAnswer) {
             bus.sendControl(from, reader.acknowledgement());
         }
     }

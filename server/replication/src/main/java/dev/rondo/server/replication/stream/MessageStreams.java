@@ -43,8 +43,18 @@ public final class MessageStreams implements StreamEndpoint, Relay {
 
     @Override
     public void receiveControl(Identity from, ReplicationControl message) {
-        if (outgoing.isIncarnation(from.id(), from.incarnation())) {
-            outgoing.answered(from.id(), message, (stream, answer) -> stream.acknowledge(answer.getOffset()));
+        if (!outgoing.isIncarnation(from.id(), from.incarnation())) {
+            return;
+        }
+        switch (message.getKindCase()) {
+            case ACKNOWLEDGEMENT ->
+                outgoing.acknowledged(
+                        from.id(),
+                        message.getAcknowledgement(),
+                        (stream, answer) -> stream.acknowledge(answer.getOffset()));
+            case REFUSED_STREAM -> outgoing.refused(from.id(), message.getRefusedStream());
+            case HANDOVER_ANSWERS, MERGE_ANSWER, SERVED, KIND_NOT_SET -> {} // these streams carry no slots
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 

@@ -55,7 +55,24 @@ public final class PublishedMessages {
             case HELLO -> {}
             case PUBLISH -> sink.published(record.bytes(), record.bytes());
             case SHARD_PUBLISH -> sink.publishedToShard(record.slot(), record.bytes(), record.bytes());
-            default -> throw new IllegalArgumentException("unexpected record " + kind);
+            case EFFECTS,
+                    STATES,
+                    SYNC_BEGIN,
+                    SYNC_ENTRIES,
+                    SYNC_PIECE,
+                    SYNC_END,
+                    CONTINUE,
+                    SYNC_DIFFERENCES,
+                    SYNC_CHANGES,
+                    SYNC_COMPARE,
+                    UNFOLLOW,
+                    CONFIRM,
+                    SYNC_REQUEST,
+                    HANDOVER,
+                    MERGE_ENTRIES,
+                    MERGE_END,
+                    MISSED -> throw new IllegalArgumentException("unexpected record " + kind);
+            case null -> throw new NullPointerException(); // with this case, javac demands all others
         }
     }
 }

@@ -77,7 +77,7 @@ public enum RecordKind {
     /** Id and incarnation of a node that is away, milliseconds. Within this time, the node may return with old data. */
     MISSED(18);
 
-    private static final RecordKind[] BY_CODE = new RecordKind[21];
+    private static final RecordKind[] BY_CODE = new RecordKind[Byte.MAX_VALUE + 1];
 
     static {
         for (RecordKind kind : values()) {
@@ -116,7 +116,7 @@ public enum RecordKind {
     }
 
     static RecordKind of(byte code) {
-        RecordKind kind = code > 0 && code < BY_CODE.length ? BY_CODE[code] : null;
+        RecordKind kind = code > 0 ? BY_CODE[code] : null;
         if (kind == null) {
             throw new IllegalArgumentException("unknown record kind " + code);
         }

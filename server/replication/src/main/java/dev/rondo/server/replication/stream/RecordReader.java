@@ -41,6 +41,20 @@ public final class RecordReader {
         return bytes[position++];
     }
 
+    /**
+     * Reads what {@link RecordWriter#put(Enum)} wrote.
+     *
+     * @param all the constants of the enum, in their order
+     * @param name what the error calls them
+     */
+    public <E extends Enum<E>> E oneOf(E[] all, String name) {
+        int index = next();
+        if (index < 0 || index >= all.length) {
+            throw new IllegalArgumentException("unknown " + name + ": " + index);
+        }
+        return all[index];
+    }
+
     public boolean hasMore() {
         return position < end;
     }

@@ -36,6 +36,11 @@ public final class RecordWriter {
         return put(kind);
     }
 
+    /** Writes the index of a constant, in one byte. */
+    public RecordWriter put(Enum<?> constant) {
+        return put((byte) constant.ordinal());
+    }
+
     /** Writes the length. The record is {@code array()[0..size())} until the next {@link #begin}. */
     public void end() {
         int length = size - LENGTH_BYTES;

@@ -28,6 +28,15 @@ public final class ReplicationMessages {
                 .putLong(offset);
     }
 
+    /** Whether the receiver must acknowledge a message of a stream. */
+    static boolean wantsAnswer(byte[] message) {
+        return switch (message[0]) {
+            case STREAM -> true;
+            case STREAM_UNANSWERED -> false;
+            default -> throw new IllegalArgumentException("unknown message of a stream: " + message[0]);
+        };
+    }
+
     /** The stream that a message belongs to. */
     public static long streamId(byte[] message) {
         return ByteBuffer.wrap(message).getLong(1);

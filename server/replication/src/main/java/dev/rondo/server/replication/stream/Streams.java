@@ -5,7 +5,6 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.replication.proto.ReplicationProtos.Acknowledgement;
-import dev.rondo.server.replication.proto.ReplicationProtos.ReplicationControl;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -175,16 +174,18 @@ public final class Streams implements AutoCloseable {
         }
     }
 
-    /** Takes the acknowledgement or the refusal of a peer, unless it is meant for an earlier stream. */
-    public void answered(
-            NodeId peer, ReplicationControl answer, BiConsumer<PeerStream, Acknowledgement> whenAcknowledged) {
+    /** Passes the acknowledgement of a peer on, unless it is meant for an earlier stream. */
+    public void acknowledged(NodeId peer, Acknowledgement answer, BiConsumer<PeerStream, Acknowledgement> action) {
         PeerStream stream = present(peer);
-        if (stream == null) {
-            return;
+        if (stream != null && answer.getStreamId() == stream.id()) {
+            action.accept(stream, answer);
         }
-        if (answer.hasAcknowledgement() && answer.getAcknowledgement().getStreamId() == stream.id()) {
-            whenAcknowledged.accept(stream, answer.getAcknowledgement());
-        } else if (answer.hasRefusedStream() && answer.getRefusedStream() == stream.id()) {
+    }
+
+    /** Takes the refusal of a peer, unless it is meant for an earlier stream. */
+    public void refused(NodeId peer, long streamId) {
+        PeerStream stream = present(peer);
+        if (stream != null && streamId == stream.id()) {
             stream.refuse();
         }
     }

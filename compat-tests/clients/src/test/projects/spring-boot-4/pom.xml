@@ -8,6 +8,9 @@
   </parent>
   <groupId>example</groupId>
   <artifactId>shop</artifactId>
+  <properties>
+    <java.version>25</java.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -187,7 +187,7 @@ final class ExpressionParser {
             arguments = lexer.is(')') ? List.of() : arguments();
             parser.close(')', '(', line);
             if (!arguments.isEmpty()) {
-                arguments.get(arguments.size() - 1).line(lexer.lastLine());
+                arguments.getLast().line(lexer.lastLine());
             }
         } else {
             throw lexer.error("function arguments expected");
@@ -202,7 +202,7 @@ final class ExpressionParser {
         List<Expression> arguments = new ArrayList<>();
         arguments.add(expression(0));
         while (parser.skip(',')) {
-            arguments.get(arguments.size() - 1).line(lexer.lastLine());
+            arguments.getLast().line(lexer.lastLine());
             arguments.add(expression(0));
         }
         return arguments;
@@ -217,11 +217,11 @@ final class ExpressionParser {
             if (!parser.skip(',') && !parser.skip(';')) {
                 break;
             }
-            entries.get(entries.size() - 1).value().line(lexer.lastLine());
+            entries.getLast().value().line(lexer.lastLine());
         }
         parser.close('}', '{', line);
         if (!entries.isEmpty()) {
-            entries.get(entries.size() - 1).value().line(lexer.lastLine());
+            entries.getLast().value().line(lexer.lastLine());
         }
         Expression table = new Expression.Table(entries);
         table.line(line);

@@ -36,7 +36,7 @@ public record StoredGroup(int group, @Nullable MemberId member, StoredState stat
         List<Entry> entries = state.entries();
         return entries.isEmpty()
                 ? new Position(state.snapshot().index(), state.snapshot().term())
-                : entries.get(entries.size() - 1).position();
+                : entries.getLast().position();
     }
 
     /**

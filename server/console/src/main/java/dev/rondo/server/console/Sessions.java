@@ -3,7 +3,7 @@ package dev.rondo.server.console;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +19,7 @@ final class Sessions {
 
     private record Session(Login login, long beganNs) {}
 
-    private final Map<String, Session> byId = new LinkedHashMap<>(); // oldest first
+    private final SequencedMap<String, Session> byId = new LinkedHashMap<>(); // oldest first
     private final SecureRandom random = new SecureRandom();
     private final LongSupplier nanoTime;
 
@@ -30,7 +30,7 @@ final class Sessions {
     /** Begins a session and returns its id, which nobody can guess. */
     String begin(Login login) {
         if (byId.size() >= MAX_SESSIONS) {
-            byId.remove(byId.keySet().iterator().next());
+            byId.pollFirstEntry();
         }
         byte[] id = new byte[ID_BYTES];
         random.nextBytes(id);

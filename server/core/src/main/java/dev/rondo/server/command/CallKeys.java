@@ -420,7 +420,7 @@ public final class CallKeys {
     private void reclaimLater(Slot home) {
         if (home.isWorthReclaiming()
                 && (call.isInGroup() || call.mustObey())
-                && (unreclaimed.isEmpty() || unreclaimed.get(unreclaimed.size() - 1) != home)) {
+                && (unreclaimed.isEmpty() || unreclaimed.getLast() != home)) {
             unreclaimed.add(home);
         }
     }

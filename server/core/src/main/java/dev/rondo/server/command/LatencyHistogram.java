@@ -22,7 +22,7 @@ public final class LatencyHistogram {
     }
 
     void record(long ns) {
-        durationsNs.recordValue(Math.min(MAX_NS, Math.max(1, ns)));
+        durationsNs.recordValue(Math.clamp(ns, 1, MAX_NS));
     }
 
     /** Adds the counts of another histogram. */

@@ -45,7 +45,7 @@ public final class ChunkPool {
             ArrayList<byte[]> idle = chunkBytes == SMALL_CHUNK_BYTES ? small : large;
             idle.ensureCapacity((int) (maxBytesOfEachSize / chunkBytes)); // so that a deletion needs no memory
             while (taken < count && !idle.isEmpty()) {
-                chunks[taken++] = idle.remove(idle.size() - 1);
+                chunks[taken++] = idle.removeLast();
             }
         }
         while (taken < count) {

@@ -121,8 +121,7 @@ public final class FixedPoint {
     /** The bits after the point times {@code 5^17 / 2^63}, rounded half to even. The result is at most 10^17. */
     private long roundedDecimals() {
         long fractionHigh = high & ((1L << HIGH_FRACTION_BITS) - 1);
-        long signCorrection = low < 0 ? FIVE_TO_17 : 0;
-        long productHigh = fractionHigh * FIVE_TO_17 + Math.multiplyHigh(low, FIVE_TO_17) + signCorrection;
+        long productHigh = fractionHigh * FIVE_TO_17 + Math.unsignedMultiplyHigh(low, FIVE_TO_17);
         long productLow = low * FIVE_TO_17;
         long kept = productHigh << 1 | productLow >>> (Long.SIZE - 1);
         long rest = productLow & Long.MAX_VALUE;

@@ -92,7 +92,7 @@ public final class ObjectSize {
             long leastFilledBytes = Math.max(regionBytes - objectBytes, regionBytes / 2); // on average
             return objectBytes * regionBytes / leastFilledBytes;
         }
-        return (objectBytes + regionBytes - 1) / regionBytes * regionBytes;
+        return Math.ceilDiv(objectBytes, regionBytes) * regionBytes;
     }
 
     /** Bytes of an array of byte arrays, such as a command. */

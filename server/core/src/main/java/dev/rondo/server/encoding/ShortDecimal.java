@@ -76,8 +76,7 @@ record ShortDecimal(long digits, int exponent) {
 
     /** The upper half of the product of two unsigned numbers, rounded. */
     private static long product(long a, long b) {
-        long high = Math.multiplyHigh(a, b) + (a >> 63 & b) + (b >> 63 & a);
-        return high + (a * b >>> 63);
+        return Math.unsignedMultiplyHigh(a, b) + (a * b >>> 63);
     }
 
     /**

@@ -64,7 +64,7 @@ public abstract sealed class StringBytes permits StringBytes.Slice, ChunkedStrin
 
     /** Copies bytes from an index on, until the target is full or the string ends. Returns their number. */
     public final int read(int index, byte[] target) {
-        int total = Math.max(0, Math.min(target.length, length() - index));
+        int total = Math.clamp(length() - index, 0, target.length);
         for (int done = 0, count; done < total; done += count) {
             int at = index + done;
             count = runAt(at, index + total);

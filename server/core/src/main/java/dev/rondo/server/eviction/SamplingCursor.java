@@ -93,6 +93,6 @@ final class SamplingCursor {
 
     private static int parts(KeyCounts counts, int slot, boolean onlyVolatile, IntPredicate isWanted) {
         boolean isSwept = counts.hasServedKeys(slot, onlyVolatile) && isWanted.test(slot);
-        return isSwept ? (counts.keys(slot) + KEYS_PER_PART - 1) / KEYS_PER_PART : 0;
+        return isSwept ? Math.ceilDiv(counts.keys(slot), KEYS_PER_PART) : 0;
     }
 }

@@ -167,7 +167,7 @@ final class HandleTable {
             } else if (Segments.isSparse(segment)) {
                 setSegment(number, Segments.resized(segment));
             }
-        } catch (OutOfMemoryError ignored) {
+        } catch (OutOfMemoryError _) {
             // The table is valid as it is, and the next removal tries again.
         }
     }

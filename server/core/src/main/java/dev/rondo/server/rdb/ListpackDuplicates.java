@@ -18,7 +18,7 @@ public final class ListpackDuplicates {
 
     /** Whether an element occurs twice. Compares the first element and every {@code step}th one after it. */
     public static boolean occurIn(Listpack pack, int step) {
-        int compared = (pack.count() + step - 1) / step;
+        int compared = Math.ceilDiv(pack.count(), step);
         return (compared > MAX_FINGERPRINTS || hasEqualFingerprints(pack, step, compared))
                 && hasEqualElements(pack, step);
     }

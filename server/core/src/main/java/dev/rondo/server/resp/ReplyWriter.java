@@ -172,8 +172,8 @@ public final class ReplyWriter {
             cutAt = NOT_CUT;
         }
         size = index(newSize);
-        while (!references.isEmpty() && references.get(references.size() - 1).position() >= newSize) {
-            referredBytes -= references.remove(references.size() - 1).bytes.length;
+        while (!references.isEmpty() && references.getLast().position() >= newSize) {
+            referredBytes -= references.removeLast().bytes.length;
         }
     }
 

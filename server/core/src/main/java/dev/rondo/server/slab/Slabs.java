@@ -102,7 +102,7 @@ public final class Slabs {
     }
 
     /** Event loops are created together. So they have successive ids, and different stripes. */
-    @SuppressWarnings("deprecation") // threadId() needs Java 19
+    @SuppressWarnings("deprecation") // the simulator overrides getId(), so that seeds repeat; threadId() is final
     private Stripe stripe() {
         return stripes[(int) Thread.currentThread().getId() & (stripes.length - 1)];
     }

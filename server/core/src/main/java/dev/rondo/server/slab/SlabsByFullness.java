@@ -18,7 +18,7 @@ final class SlabsByFullness {
         }
         if (slab.level != UNLISTED) {
             List<Slab> old = levels.get(slab.level);
-            Slab last = old.remove(old.size() - 1);
+            Slab last = old.removeLast();
             if (last != slab) {
                 old.set(slab.position, last);
                 last.position = slab.position;
@@ -39,7 +39,7 @@ final class SlabsByFullness {
         for (int level = levels.size() - 1; level >= 0; level--) {
             List<Slab> slabs = levels.get(level);
             if (!slabs.isEmpty()) {
-                return slabs.get(slabs.size() - 1);
+                return slabs.getLast();
             }
         }
         return null;

@@ -7,7 +7,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.Objects;
-import java.util.Set;
+import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ public final class LinkHeaders {
     private static final byte IMPORT_SOURCE = 'I';
     private static final byte UNSET = '-';
 
-    private final Set<Long> endedTurns = new LinkedHashSet<>();
+    private final SequencedSet<Long> endedTurns = new LinkedHashSet<>();
     private byte[][] from;
     private boolean isTurnOver;
     private @Nullable SlotScope scope;
@@ -159,7 +159,7 @@ public final class LinkHeaders {
         isTurnOver = true;
         endedTurns.add(turn());
         if (endedTurns.size() > MAX_ENDED_TURNS) {
-            endedTurns.remove(endedTurns.iterator().next());
+            endedTurns.removeFirst();
         }
     }
 

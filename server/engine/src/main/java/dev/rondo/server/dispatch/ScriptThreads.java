@@ -203,7 +203,7 @@ final class ScriptThreads {
         if (!runners.isEmpty() || pool.isClosed()) {
             return;
         }
-        int count = isCluster ? 1 + Math.max(MIN_OTHERS, Math.min(MAX_OTHERS, runtime.processors())) : 1;
+        int count = isCluster ? 1 + Math.clamp(runtime.processors(), MIN_OTHERS, MAX_OTHERS) : 1;
         List<ScriptRunner> started = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             ScriptRunner runner = pool.add(i == 0);

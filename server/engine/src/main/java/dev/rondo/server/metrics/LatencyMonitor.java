@@ -20,7 +20,7 @@ public final class LatencyMonitor {
     /** The history of one event: its latest samples, oldest first, and the longest duration ever. */
     public record Series(String event, List<Sample> samples, long maxMs) {
         public Sample latest() {
-            return samples.get(samples.size() - 1);
+            return samples.getLast();
         }
     }
 
@@ -32,7 +32,7 @@ public final class LatencyMonitor {
         Series present = byEvent.get(event);
         List<Sample> samples = present == null ? new ArrayList<>() : new ArrayList<>(present.samples);
         if (present != null && present.latest().second == second) {
-            ms = Math.max(ms, samples.remove(samples.size() - 1).ms);
+            ms = Math.max(ms, samples.removeLast().ms);
         }
         if (samples.size() == MAX_SAMPLES) {
             samples.remove(0);

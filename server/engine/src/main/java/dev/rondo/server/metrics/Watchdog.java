@@ -242,6 +242,7 @@ public final class Watchdog implements AutoCloseable {
     }
 
     /** The stack of a thread, and the stacks of the owners of the locks that it waits for. */
+    @SuppressWarnings("deprecation") // the simulator overrides getId(), so that no real stack gets into its timeline
     private static String where(@Nullable Thread thread) {
         if (thread == null) {
             return "it has not begun yet";

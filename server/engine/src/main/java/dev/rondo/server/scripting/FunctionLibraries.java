@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -71,7 +72,7 @@ public final class FunctionLibraries {
     /** The latest change of each name. Changes, and reads by other threads, hold its lock. */
     private final Map<String, LibraryAnnouncement> history = new LinkedHashMap<>();
     /** The names of deleted libraries. The oldest deletion comes first. */
-    private final Set<String> deleted = new LinkedHashSet<>();
+    private final SequencedSet<String> deleted = new LinkedHashSet<>();
     /** All libraries, including overruled ones. */
     private final Map<String, Known> known = new HashMap<>();
 
@@ -229,7 +230,7 @@ public final class FunctionLibraries {
             history.remove(announced.name());
             history.put(announced.name(), announced);
             if (deleted.size() > MAX_DELETIONS) {
-                String oldest = deleted.iterator().next();
+                String oldest = deleted.getFirst();
                 deleted.remove(oldest);
                 history.remove(oldest);
             }

@@ -122,7 +122,7 @@ public final class ScriptCache {
         evaluated.put(script.sha1(), cached);
         evaluatedBytes += cached.sizeBytes;
         while (evaluated.size() > MAX_EVALUATED || evaluatedBytes > maxEvaluatedBytes && evaluated.size() > 1) {
-            forget(evaluated.values().iterator().next());
+            forget(evaluated.firstEntry().getValue());
             evicted++;
         }
     }

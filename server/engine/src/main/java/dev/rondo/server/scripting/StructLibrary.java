@@ -156,11 +156,11 @@ final class StructLibrary {
 
     /** Removes the previous value from the results and returns it as a size. */
     private static int previousSize(Arguments call, List<Object> values, byte[] data, int from) {
-        Double size = values.isEmpty() ? null : VirtualMachine.toNumber(values.get(values.size() - 1));
+        Double size = values.isEmpty() ? null : VirtualMachine.toNumber(values.getLast());
         if (size == null) {
             throw LuaError.placed("format 'c0' needs a previous size");
         }
-        values.remove(values.size() - 1);
+        values.removeLast();
         need(call, data, from, VirtualMachine.toLong(size));
         return size.intValue();
     }

@@ -50,13 +50,13 @@ class ShadedJarIT {
 
     /** A new version of a library can need a newer Java than the projects of users have. */
     @Test
-    void java17CanLoadAllItsClasses() throws Exception {
+    void java25CanLoadAllItsClasses() throws Exception {
         try (ZipFile jar = new ZipFile(originOf(RondoTest.class).toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 if (entry.getName().endsWith(".class")) {
                     ClassModel type =
                             ClassFile.of().parse(jar.getInputStream(entry).readAllBytes());
-                    assertTrue(type.majorVersion() <= ClassFile.JAVA_17_VERSION, entry.getName());
+                    assertTrue(type.majorVersion() <= ClassFile.JAVA_25_VERSION, entry.getName());
                 }
             }
         }

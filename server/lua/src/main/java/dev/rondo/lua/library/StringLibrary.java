@@ -146,7 +146,7 @@ public final class StringLibrary {
     private static @Nullable Object[] find(Arguments call, boolean givesPlace) {
         byte[] text = call.bytes(1);
         byte[] wanted = call.bytes(2);
-        long from = Math.min(Math.max(position(call.integer(3, 1), text.length) - 1, 0), text.length);
+        long from = Math.clamp(position(call.integer(3, 1), text.length) - 1, 0, text.length);
         int start = (int) from;
         if (givesPlace && (VirtualMachine.isTrue(call.get(4)) || isPlain(wanted))) {
             int found = indexOf(call.machine(), text, wanted, start);

@@ -83,7 +83,7 @@ public final class Listener implements AutoCloseable {
 
         /** Must be called on {@code loop}. */
         EventLoopContext workerOf(EventLoop loop) {
-            return workers.computeIfAbsent(loop, unused -> new EventLoopContext(handlers));
+            return workers.computeIfAbsent(loop, _ -> new EventLoopContext(handlers));
         }
     }
 

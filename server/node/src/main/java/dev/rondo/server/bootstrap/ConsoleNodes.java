@@ -13,7 +13,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ final class ConsoleNodes implements Nodes {
     private final String host;
     private final int port;
     /** The other members and the former ones, by address. The one that was seen last is at the end. */
-    private final Map<String, Member> others = new LinkedHashMap<>();
+    private final SequencedMap<String, Member> others = new LinkedHashMap<>();
 
     /**
      * Without a cluster, {@code cluster} is null.
@@ -76,7 +76,7 @@ final class ConsoleNodes implements Nodes {
             others.put(member.address(), member);
         }
         while (others.size() > members.size() + MAX_FORMER_MEMBERS) {
-            others.remove(others.keySet().iterator().next());
+            others.pollFirstEntry();
         }
         List<NodeAddress> nodes = new ArrayList<>();
         nodes.add(new NodeAddress(self, own, null));

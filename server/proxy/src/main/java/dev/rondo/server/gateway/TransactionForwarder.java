@@ -52,7 +52,7 @@ final class TransactionForwarder {
             onReply.accept(crossSlotHint.crossSlot(true));
             return;
         }
-        byte[][] last = commands.get(commands.size() - 1);
+        byte[][] last = commands.getLast();
         Consumer<byte[]> watched = reply -> {
             Link link = session.watchLink();
             boolean hasMoved = EncodedReplies.isNull(reply);

@@ -16,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -126,8 +127,8 @@ final class WaitingClients {
             return null;
         }
         CompletableFuture<RelayLink> link = parts.links().to(Identity.of(primary), loop);
-        if (link.isDone() && !link.isCompletedExceptionally()) {
-            return link.getNow(null);
+        if (link.state() == Future.State.SUCCESS) {
+            return link.resultNow();
         }
         if (link != call) {
             call = link;

@@ -27,7 +27,7 @@ final class Probation {
     Probation(MemberId self, long term, long lostBytes, RaftOptions options) {
         this.self = self;
         this.term = term;
-        this.probeBytes = (int) Math.max(MIN_PROBE_BYTES, Math.min(MAX_PROBE_BYTES, lostBytes));
+        this.probeBytes = Math.clamp(lostBytes, MIN_PROBE_BYTES, MAX_PROBE_BYTES);
         this.intervalTicks = options.electionTicks() * (probeBytes / MIN_PROBE_BYTES);
         reached.add(self);
     }

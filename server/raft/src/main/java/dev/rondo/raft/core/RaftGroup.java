@@ -639,7 +639,7 @@ public final class RaftGroup {
                 hardState = new HardState(term() + 1, null);
             }
             log.merge(entries);
-            shared = entries.get(entries.size() - 1).position();
+            shared = entries.getLast().position();
         } else {
             shared = log.newestShared(newer.previous());
         }

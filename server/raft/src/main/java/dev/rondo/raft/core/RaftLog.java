@@ -360,7 +360,7 @@ final class RaftLog {
 
     /** Takes entries that were read from the disk, unless others have replaced them meanwhile. */
     void loaded(List<Entry> batch) {
-        if (!batch.isEmpty() && has(batch.get(batch.size() - 1).position())) {
+        if (!batch.isEmpty() && has(batch.getLast().position())) {
             readBuffer.add(batch);
         }
     }

@@ -34,7 +34,7 @@ public record StateEntry(
     }
 
     public long version() {
-        return stamps.get(stamps.size() - 1);
+        return stamps.getLast();
     }
 
     public boolean isDeletion() {

@@ -17,10 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * The release of the last commit, and projects of users that add its {@code rondo-junit}. They run with the JDK of this
- * test, and with the one in the variable {@code RONDO_SECOND_JAVA_HOME}.
- */
+/** The release of the last commit, and projects of users that add its {@code rondo-junit}. */
 @Tag("soak")
 class ReleaseIT {
     private static final int TIMEOUT_S = 900;
@@ -103,24 +100,17 @@ class ReleaseIT {
         for (String part : parts.split(" ")) {
             run("cp", "-r", PROJECTS.resolve(part) + "/.", project.toString());
         }
-        Stream.concat(
-                        Stream.of(System.getProperty("java.home")),
-                        Stream.ofNullable(System.getenv("RONDO_SECOND_JAVA_HOME")))
-                .forEach(javaHome -> {
-                    String output = run(
-                            "env",
-                            "-C",
-                            project.toString(),
-                            "JAVA_HOME=" + javaHome,
-                            "mvn",
-                            "-B",
-                            "-ntp",
-                            "-Dmaven.repo.local=" + localRepository,
-                            "-Drondo.version=" + version,
-                            "test");
-                    assertTrue(
-                            output.matches("(?s).*Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\n.*"),
-                            output);
-                });
+        String output = run(
+                "env",
+                "-C",
+                project.toString(),
+                "JAVA_HOME=" + System.getProperty("java.home"),
+                "mvn",
+                "-B",
+                "-ntp",
+                "-Dmaven.repo.local=" + localRepository,
+                "-Drondo.version=" + version,
+                "test");
+        assertTrue(output.matches("(?s).*Tests run: [1-9]\\d*, Failures: 0, Errors: 0, Skipped: 0\n.*"), output);
     }
 }

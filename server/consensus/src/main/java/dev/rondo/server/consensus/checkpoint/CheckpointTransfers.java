@@ -224,7 +224,7 @@ public final class CheckpointTransfers {
         checked.put(group, snapshot);
         try (FileChannel file = FileChannel.open(path, StandardOpenOption.READ)) {
             long size = file.size();
-            ByteBuffer part = ByteBuffer.allocate((int) Math.max(0, Math.min(PART_BYTES, size - offset)));
+            ByteBuffer part = ByteBuffer.allocate(Math.clamp(size - offset, 0, PART_BYTES));
             while (part.hasRemaining() && file.read(part, offset + part.position()) >= 0) {
                 // until the part is full
             }

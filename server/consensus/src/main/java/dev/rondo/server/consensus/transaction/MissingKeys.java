@@ -5,8 +5,8 @@ import dev.rondo.server.keyspace.KeyWatcher;
 import dev.rondo.server.keyspace.Keyspace;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 
 /**
  * Gives versions to missing keys that clients of any node watch. A key that is created and deleted again gets another
@@ -29,7 +29,7 @@ final class MissingKeys {
     }
 
     private final Keyspace keyspace;
-    private final Map<Key, Watch> watches = new LinkedHashMap<>(16, 0.75f, true); // least recently used first
+    private final SequencedMap<Key, Watch> watches = new LinkedHashMap<>(16, 0.75f, true); // least recently used first
     private long bytes;
 
     MissingKeys(Keyspace keyspace) {
@@ -53,7 +53,7 @@ final class MissingKeys {
     /** Forgets the oldest keys if there are too many. The caller must not hold the lock of a slot. */
     void trim() {
         while (bytes > MAX_BYTES) {
-            Key oldest = watches.keySet().iterator().next();
+            Key oldest = watches.firstEntry().getKey();
             bytes -= oldest.bytes().length + WATCH_BYTES;
             Slot slot = keyspace.slotOfStored(oldest.bytes());
             slot.lock();

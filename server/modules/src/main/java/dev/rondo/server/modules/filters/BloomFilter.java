@@ -84,7 +84,7 @@ final class BloomFilter extends Value implements FieldWriter.Source {
         if (contains(probes)) {
             return Insertion.PRESENT;
         }
-        BloomLayer newest = layers.get(layers.size() - 1);
+        BloomLayer newest = layers.getLast();
         if (newest.items() >= newest.shape().capacity()) {
             if (expansion == NO_EXPANSION) {
                 return Insertion.FULL;

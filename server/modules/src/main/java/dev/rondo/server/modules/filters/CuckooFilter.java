@@ -107,7 +107,7 @@ final class CuckooFilter extends Value implements FieldWriter.Source {
     Insertion add(byte[] item, LongPredicate room) {
         Hash hash = Hash.of(item);
         while (!anyFromNewest(layer -> layer.offer(hash.bucket, hash.fingerprint))
-                && !layers.get(layers.size() - 1).displace(hash.bucket, hash.fingerprint, shape.maxIterations())) {
+                && !layers.getLast().displace(hash.bucket, hash.fingerprint, shape.maxIterations())) {
             if (!shape.allows(layers.size() + 1L)) {
                 return shape.expansion() == 0 ? Insertion.FULL : Insertion.TOO_LARGE;
             } else if (!room.test(footprintOfLayer(layers.size()))) {

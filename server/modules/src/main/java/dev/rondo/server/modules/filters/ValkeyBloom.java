@@ -108,7 +108,7 @@ final class ValkeyBloom implements BloomScheme {
             out.writeString(layer.table().bytes());
             out.writeLong(layer.shape().capacity());
         }
-        out.writeLong(layers.get(layers.size() - 1).items()); // all others are full
+        out.writeLong(layers.getLast().items()); // all others are full
     }
 
     private record SavedLayer(Table table, long capacity) {

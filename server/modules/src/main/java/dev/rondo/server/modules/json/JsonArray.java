@@ -67,7 +67,7 @@ final class JsonArray extends Container {
 
     /** Divides items evenly among as few nodes as possible. */
     private static List<JsonArray> pack(List<?> items, boolean areValues) {
-        int count = (items.size() + MAX_ITEMS - 1) / MAX_ITEMS;
+        int count = Math.ceilDiv(items.size(), MAX_ITEMS);
         List<JsonArray> nodes = new ArrayList<>(count);
         for (int from = 0; count > 0; count--) {
             Object[] part =

@@ -38,7 +38,7 @@ record JsonPath(List<Segment> segments, boolean isLegacy) {
 
     /** The end of a static path that is not the root. */
     Selector last() {
-        return segments.get(segments.size() - 1).selectors.get(0);
+        return segments.getLast().selectors.getFirst();
     }
 
     JsonPath parent() {

@@ -79,7 +79,7 @@ final class Pem {
     static List<X509Certificate> completed(List<X509Certificate> chain, List<X509Certificate> authorities) {
         List<X509Certificate> all = new ArrayList<>(chain);
         while (true) {
-            X509Certificate last = all.get(all.size() - 1);
+            X509Certificate last = all.getLast();
             X509Certificate issuer = authorities.stream()
                     .filter(each -> !all.contains(each) && hasSigned(each, last))
                     .max(Comparator.comparing(X509Certificate::getNotAfter))

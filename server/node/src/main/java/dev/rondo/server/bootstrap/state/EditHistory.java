@@ -40,7 +40,7 @@ record EditHistory(List<Edit> edits) {
     }
 
     boolean endsWith(@Nullable String digest) {
-        return !edits.isEmpty() && edits.get(edits.size() - 1).version == versionOf(digest);
+        return !edits.isEmpty() && edits.getLast().version == versionOf(digest);
     }
 
     /** Whether the last edit has added or changed a line. */

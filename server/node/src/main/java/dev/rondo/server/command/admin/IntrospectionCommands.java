@@ -175,7 +175,7 @@ public final class IntrospectionCommands {
     private static void writeKeys(
             ReplyWriter reply, CommandSpec spec, byte[][] arguments, int[] positions, boolean withFlags) {
         Map<Integer, List<String>> flagsByPosition = withFlags ? flagsByPosition(spec, arguments) : Map.of();
-        List<String> otherwise = spec.keySpecs().get(spec.keySpecs().size() - 1).flags();
+        List<String> otherwise = spec.keySpecs().getLast().flags();
         reply.array(positions.length);
         for (int at : positions) {
             if (withFlags) {

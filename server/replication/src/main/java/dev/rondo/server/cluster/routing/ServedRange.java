@@ -61,7 +61,7 @@ public record ServedRange(int first, int last, Member primary, List<Member> repl
 
     /** Adds a run, or joins it to the last one if only the slots differ. */
     private static void add(List<ServedRange> runs, ServedRange next) {
-        ServedRange before = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+        ServedRange before = runs.isEmpty() ? null : runs.getLast();
         if (before != null
                 && before.last + 1 == next.first
                 && before.primary.equals(next.primary)

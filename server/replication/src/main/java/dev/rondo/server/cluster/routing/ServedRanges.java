@@ -56,7 +56,7 @@ final class ServedRanges {
 
     /** Adds a range, or joins it to the last one if the owners are the same. */
     private static void add(List<SlotTable.Range> ranges, SlotTable.Range range) {
-        SlotTable.Range last = ranges.isEmpty() ? null : ranges.get(ranges.size() - 1);
+        SlotTable.Range last = ranges.isEmpty() ? null : ranges.getLast();
         if (last != null && last.owners().equals(range.owners())) {
             ranges.set(ranges.size() - 1, new SlotTable.Range(last.first(), range.last(), last.owners()));
         } else {

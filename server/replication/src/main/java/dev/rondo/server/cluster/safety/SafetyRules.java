@@ -150,7 +150,7 @@ final class SafetyRules {
         if (forecast.shortSlots() == 0) {
             return null;
         }
-        long missingMb = (forecast.missingBytes() + MB - 1) / MB;
+        long missingMb = Math.ceilDiv(forecast.missingBytes(), MB);
         return "Without " + name + ", the replicas of " + forecast.shortSlots() + " slots"
                 + (missingMb == 0 ? "" : " (" + missingMb + " MB)")
                 + " would not fit into the memory or on the disks of the other nodes.";

@@ -3,7 +3,7 @@ package dev.rondo.server.replication.fullsync;
 import dev.rondo.server.keyspace.Slot;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +80,7 @@ final class FullSyncQueue {
 
     /** Full syncs in the order of their arrival. */
     private static final class Line {
-        private final Map<Slot, FullSync> syncs = new LinkedHashMap<>();
+        private final SequencedMap<Slot, FullSync> syncs = new LinkedHashMap<>();
         private boolean isPaused;
         private long pausedUntilNs;
 
@@ -113,7 +113,7 @@ final class FullSyncQueue {
 
         private void moveToEnd(int count) {
             for (int i = 0; i < count; i++) {
-                FullSync first = syncs.values().iterator().next();
+                FullSync first = syncs.firstEntry().getValue();
                 remove(first.slot);
                 add(first);
             }

@@ -110,7 +110,7 @@ final class SortCommands {
 
     private static List<byte[]> elements(Sortable source, SortOptions options, Call call) {
         int size = (int) source.size();
-        int from = (int) Math.max(0, Math.min(size, options.offset()));
+        int from = Math.clamp(options.offset(), 0, size);
         int to = options.count() < 0 ? size : (int) Math.min(size, from + Math.min(size, options.count()));
         if (from == to) {
             from = 0; // weights must be valid even if the result is empty

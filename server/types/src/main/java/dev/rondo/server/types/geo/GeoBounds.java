@@ -105,6 +105,6 @@ record GeoBounds(double west, double south, double east, double north) {
         step -= 2;
         double latitude = Math.abs(center.latitude());
         step -= latitude > HIGHEST_LATITUDE ? 2 : latitude > HIGH_LATITUDE ? 1 : 0;
-        return Math.max(1, Math.min(GeoPoint.SCORE_STEP, step));
+        return Math.clamp(step, 1, GeoPoint.SCORE_STEP);
     }
 }

@@ -42,7 +42,7 @@ public record GeoPoint(double longitude, double latitude) {
     }
 
     private static double clamp(double degrees, double most) {
-        return Math.max(-most, Math.min(most, degrees));
+        return Math.clamp(degrees, -most, most);
     }
 
     /** Converts a score to an unsigned integer as Redis's processor does: values out of range become 2^63 or 0. */

@@ -33,7 +33,7 @@ record GeoPolygon(List<GeoPoint> vertices, GeoPoint center) implements GeoShape 
     @Override
     public double metersTo(GeoPoint point) {
         int crossings = 0;
-        GeoPoint from = vertices.get(vertices.size() - 1);
+        GeoPoint from = vertices.getLast();
         for (GeoPoint to : vertices) {
             if ((from.latitude() > point.latitude()) != (to.latitude() > point.latitude())) {
                 double share = (point.latitude() - to.latitude()) / (from.latitude() - to.latitude());

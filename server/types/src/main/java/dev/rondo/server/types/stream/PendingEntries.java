@@ -144,7 +144,7 @@ public final class PendingEntries {
 
     /** The entry with the highest id. There must be one. */
     public PendingEntry last() {
-        Run run = runs.get(runs.size() - 1);
+        Run run = runs.getLast();
         return run.get(run.count - 1);
     }
 
@@ -230,7 +230,7 @@ public final class PendingEntries {
 
     /** Adds an entry with a higher id than all others. The runs before it stay full. */
     private void addLast(PendingEntry entry) {
-        if (size == 0 || runs.get(runs.size() - 1).count == RUN_CAPACITY) {
+        if (size == 0 || runs.getLast().count == RUN_CAPACITY) {
             runs.add(new Run());
         }
         Run run = writable(runs.size() - 1);

@@ -111,7 +111,7 @@ public final class StreamEffects {
 
     /** The number of effects that {@link #delete} or {@link #acknowledge} makes. */
     static long countFor(long ids) {
-        return (ids + MAX_IDS - 1) / MAX_IDS;
+        return Math.ceilDiv(ids, MAX_IDS);
     }
 
     private static List<byte[][]> withIds(List<StreamId> ids, byte[]... head) {

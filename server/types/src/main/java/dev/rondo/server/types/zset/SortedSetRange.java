@@ -43,7 +43,7 @@ sealed interface SortedSetRange {
      */
     record ByRank(long start, long stop) implements SortedSetRange {
         private long from(SortedSetValue set) {
-            return Math.min(set.size(), Math.max(0, start < 0 ? start + set.size() : start));
+            return Math.clamp(start < 0 ? start + set.size() : start, 0, set.size());
         }
 
         @Override

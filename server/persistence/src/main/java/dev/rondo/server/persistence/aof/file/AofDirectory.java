@@ -263,7 +263,7 @@ public final class AofDirectory {
             return unnamed.sequence();
         }
         List<Manifest.Part> all = manifest.increments();
-        return all.isEmpty() ? 0 : all.get(all.size() - 1).sequence();
+        return all.isEmpty() ? 0 : all.getLast().sequence();
     }
 
     /** Creates the next incremental file, and names it in the manifest. */
@@ -301,7 +301,7 @@ public final class AofDirectory {
     /** Opens the last incremental file to continue it, as redis-server does at its start. Creates the first one. */
     public AofFile continueIncrement() throws IOException {
         List<Path> all = increments();
-        return all.isEmpty() ? addIncrement() : AofFile.open(all.get(all.size() - 1));
+        return all.isEmpty() ? addIncrement() : AofFile.open(all.getLast());
     }
 
     /** The file for the next snapshot until it is complete. */

@@ -274,7 +274,7 @@ final class Block {
 
     private void removeIncomplete() {
         while (segmentBytes > complete) {
-            Segment last = segments.remove(segments.size() - 1);
+            Segment last = segments.removeLast();
             segmentBytes -= last.length();
             int kept = (int) Math.max(0, complete - segmentBytes);
             if (kept > 0) {

@@ -116,7 +116,7 @@ public record Manifest(@Nullable Part base, List<Part> history, List<Part> incre
                 }
                 case HISTORY -> history.add(part);
                 case INCREMENT -> {
-                    if (!increments.isEmpty() && part.sequence <= last(increments).sequence) {
+                    if (!increments.isEmpty() && part.sequence <= increments.getLast().sequence) {
                         throw error(number, "has a sequence number that does not increase");
                     }
                     increments.add(part);
@@ -124,10 +124,6 @@ public record Manifest(@Nullable Part base, List<Part> history, List<Part> incre
                 default -> throw error(number, "has the unknown type '" + type + "'");
             }
         }
-    }
-
-    private static Part last(List<Part> parts) {
-        return parts.get(parts.size() - 1);
     }
 
     /** The content of the manifest file, which {@link #parse} accepts. */
@@ -168,7 +164,7 @@ public record Manifest(@Nullable Part base, List<Part> history, List<Part> incre
 
     /** Returns the incremental file that would follow the last one. */
     Part nextIncrement(String logName) {
-        long sequence = increments.isEmpty() ? 1 : last(increments).sequence + 1;
+        long sequence = increments.isEmpty() ? 1 : increments.getLast().sequence + 1;
         return new Part(logName + "." + sequence + ".incr.aof", sequence);
     }
 

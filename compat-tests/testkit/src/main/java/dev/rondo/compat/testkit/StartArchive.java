@@ -13,9 +13,9 @@ import java.util.stream.Stream;
  * launcher makes it after each build, when it starts Rondo for the first time.
  */
 public final class StartArchive {
-    /** The flags of jvm.options without which the JVM refuses the archive. */
+    /** The flags of the launcher without which the JVM refuses the archive. */
     private static final List<String> SHARED_FLAGS = List.of(
-            "-XX:+UseCompactObjectHeaders",
+            "-XX:-UseCompactObjectHeaders",
             "--enable-native-access=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow");
 

@@ -6,7 +6,7 @@ import dev.rondo.server.jvm.JvmOptions;
 
 /**
  * Estimates the memory of objects from their layout in a 64-bit JVM with compressed references and without compact
- * object headers. With compact headers, the estimates are a few bytes too high. Pure functions.
+ * object headers. Pure functions.
  *
  * <p>G1 and Shenandoah divide the heap into regions. An array never crosses the border of a region, unless it has its
  * regions for itself. The size of a large array includes the gap that this leaves. Otherwise the heap could be full

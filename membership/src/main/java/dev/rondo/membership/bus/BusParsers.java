@@ -29,6 +29,7 @@ public final class BusParsers {
     }
 
     /** Parses a message between nodes of the cluster. */
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     public static void control(byte[] bytes) throws IOException {
         ControlMessage message = ControlMessage.parseFrom(bytes);
         switch (message.getKindCase()) {

@@ -65,6 +65,7 @@ final class ControlInbox implements Bus.Listener {
     }
 
     @Override
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     public void received(Identity from, ControlMessage message) throws IOException {
         switch (message.getKindCase()) {
             case TABLE -> {

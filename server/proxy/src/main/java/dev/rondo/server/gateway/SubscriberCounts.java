@@ -80,6 +80,7 @@ final class SubscriberCounts implements RemoteSubscribers {
                         to, CountMessage.newBuilder().setUpdate(update).build()));
     }
 
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     void received(Identity from, CountMessage message) {
         switch (message.getKindCase()) {
             case UPDATE -> apply(from, message.getUpdate());

@@ -181,6 +181,7 @@ public final class RelayService {
         }
     }
 
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     private void noticed(Identity sender, SwitchNotice notice) {
         switch (notice.getMomentCase()) {
             case TIMEOUT_MS -> announced(sender, notice);

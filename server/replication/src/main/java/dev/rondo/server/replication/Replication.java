@@ -206,6 +206,7 @@ public final class Replication implements SlotHistory, StreamEndpoint {
     }
 
     @Override
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     public void receiveControl(Identity from, ReplicationControl message) {
         if (!streams.isIncarnation(from.id(), from.incarnation())) {
             return;

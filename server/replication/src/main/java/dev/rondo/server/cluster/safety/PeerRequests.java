@@ -41,6 +41,7 @@ final class PeerRequests {
                 .whenComplete((result, failure) -> waiting.remove(id));
     }
 
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     void received(NodeId from, SafetyMessage message) {
         switch (message.getKindCase()) {
             case REQUEST ->

@@ -42,6 +42,7 @@ public final class MessageStreams implements StreamEndpoint, Relay {
     }
 
     @Override
+    @SuppressWarnings("ImpossibleNullComparison") // see "case null"
     public void receiveControl(Identity from, ReplicationControl message) {
         if (!outgoing.isIncarnation(from.id(), from.incarnation())) {
             return;

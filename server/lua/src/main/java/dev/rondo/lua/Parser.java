@@ -192,10 +192,8 @@ final class Parser {
 
     private Statement statement() throws SyntaxError {
         int line = lexer.line();
-        switch (lexer.token) {
-            case IF -> {
-                return ifStatement(line);
-            }
+        return switch (lexer.token) {
+            case IF -> ifStatement(line);
             case WHILE -> {
                 lexer.advance();
                 Expression condition = expressions.complete();
@@ -203,43 +201,35 @@ final class Parser {
                 lexer.advance();
                 Statement.Block block = loopBlock();
                 close(Token.END, Token.WHILE, line);
-                return new Statement.While(condition, block, line);
+                yield new Statement.While(condition, block, line);
             }
             case DO -> {
                 lexer.advance();
                 Statement.Block block = block();
                 close(Token.END, Token.DO, line);
-                return block;
+                yield block;
             }
-            case FOR -> {
-                return forStatement(line);
-            }
-            case REPEAT -> {
-                return repeat(line);
-            }
-            case FUNCTION -> {
-                return functionStatement(line);
-            }
+            case FOR -> forStatement(line);
+            case REPEAT -> repeat(line);
+            case FUNCTION -> functionStatement(line);
             case LOCAL -> {
                 lexer.advance();
-                return skip(Token.FUNCTION) ? localFunction() : local();
+                yield skip(Token.FUNCTION) ? localFunction() : local();
             }
             case RETURN -> {
                 lexer.advance();
                 List<Expression> values = isBlockEnd() || lexer.is(';') ? List.of() : expressions.list();
-                return new Statement.Return(values, lexer.lastLine());
+                yield new Statement.Return(values, lexer.lastLine());
             }
             case BREAK -> {
                 lexer.advance();
                 if (scope.loops == 0) {
                     throw lexer.error("no loop to break");
                 }
-                return new Statement.Break(lexer.lastLine());
+                yield new Statement.Break(lexer.lastLine());
             }
-            default -> {
-                return callOrAssignment();
-            }
-        }
+            default -> callOrAssignment();
+        };
     }
 
     private Statement ifStatement(int line) throws SyntaxError {

@@ -422,28 +422,26 @@ public final class VirtualMachine {
     }
 
     private Frame control(ControlFunction control, Arguments arguments, int target, int wanted) {
-        switch (control) {
+        return switch (control) {
             case PCALL -> {
                 Object function = arguments.isMissing(1) ? true : arguments.get(1); // as Redis does
-                return push(Trampoline.closure(function), arguments.from(2), Mode.PROTECTED, target, wanted);
+                yield push(Trampoline.closure(function), arguments.from(2), Mode.PROTECTED, target, wanted);
             }
             case XPCALL -> {
                 beforeLongWork(Long.MAX_VALUE); // the error handler needs the Java stack
                 Object handler = arguments.any(2);
                 Frame frame = push(Trampoline.closure(arguments.get(1)), Frame.NONE, Mode.PROTECTED, target, wanted);
                 frame.handler = handler == null ? false : handler; // neither can be called; null means no handler
-                return frame;
+                yield frame;
             }
             case RESUME -> {
                 if (arguments.get(1) instanceof Coroutine coroutine) {
-                    return resume(coroutine, arguments.from(2), target, wanted, false);
+                    yield resume(coroutine, arguments.from(2), target, wanted, false);
                 }
                 throw arguments.bad(1, "coroutine expected");
             }
-            default -> {
-                return suspend(arguments.from(1));
-            }
-        }
+            default -> suspend(arguments.from(1));
+        };
     }
 
     // ---- coroutines ----
@@ -588,20 +586,16 @@ public final class VirtualMachine {
     /** Ends a call with its results. Returns the frame that runs next; null if the host continues. */
     private @Nullable Frame finish(Frame frame, @Nullable Object[] results) {
         pop(frame);
-        switch (frame.mode) {
-            case HOST -> {
-                return null;
-            }
-            case COROUTINE -> {
-                return leave(Coroutine.Status.DEAD, true, results);
-            }
+        return switch (frame.mode) {
+            case HOST -> null;
+            case COROUTINE -> leave(Coroutine.Status.DEAD, true, results);
             default -> {
                 Frame caller = present();
                 boolean isProtected = frame.mode == Mode.PROTECTED;
                 caller.take(frame.target, frame.wanted, isProtected ? prefixed(true, results) : results);
-                return caller;
+                yield caller;
             }
-        }
+        };
     }
 
     private void step() {

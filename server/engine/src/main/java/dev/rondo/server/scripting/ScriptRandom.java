@@ -25,16 +25,14 @@ final class ScriptRandom {
 
     @Nullable Object[] random(Arguments call) {
         double fraction = next() % Integer.MAX_VALUE / RANGE;
-        switch (call.count()) {
-            case 0 -> {
-                return Arguments.results(fraction);
-            }
+        return switch (call.count()) {
+            case 0 -> Arguments.results(fraction);
             case 1 -> {
                 int most = call.int32(1);
                 if (most < 1) {
                     throw call.bad(1, "interval is empty");
                 }
-                return Arguments.results(Math.floor(fraction * most) + 1);
+                yield Arguments.results(Math.floor(fraction * most) + 1);
             }
             case 2 -> {
                 int least = call.int32(1);
@@ -42,10 +40,10 @@ final class ScriptRandom {
                 if (least > most) {
                     throw call.bad(2, "interval is empty");
                 }
-                return Arguments.results(Math.floor(fraction * (most - least + 1)) + least);
+                yield Arguments.results(Math.floor(fraction * (most - least + 1)) + least);
             }
             default -> throw LuaError.placed("wrong number of arguments");
-        }
+        };
     }
 
     @Nullable Object[] seed(Arguments call) {

@@ -145,37 +145,37 @@ final class Pattern implements MemoryGauge.Held {
     private int repeated(int s, int p) {
         int end = classEnd(p);
         boolean matches = s < text.length && isOne(text[s] & 0xff, p, end);
-        switch (at(end)) {
+        return switch (at(end)) {
             case '?' -> {
                 nextItem = end + 1;
                 if (matches) {
                     choose(SKIP, s, end + 1, 0);
-                    return s + 1;
+                    yield s + 1;
                 }
-                return s;
+                yield s;
             }
             case '*', '+' -> {
                 int count = matches ? count(s, p, end) : 0;
                 int least = at(end) == '+' ? 1 : 0;
                 if (count < least) {
-                    return -1;
+                    yield -1;
                 }
                 nextItem = end + 1;
                 if (count > least) {
                     choose(FEWER, s + count - 1, s + least, end + 1);
                 }
-                return s + count;
+                yield s + count;
             }
             case '-' -> {
                 nextItem = end + 1;
                 choose(MORE, s, p, end);
-                return s;
+                yield s;
             }
             default -> {
                 nextItem = end;
-                return matches ? s + 1 : -1;
+                yield matches ? s + 1 : -1;
             }
-        }
+        };
     }
 
     private int count(int s, int p, int end) {

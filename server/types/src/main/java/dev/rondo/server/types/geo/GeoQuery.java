@@ -93,27 +93,25 @@ final class GeoQuery {
 
     /** Parses the arguments before the options. Returns the index of the first option. */
     private int fixedArguments() {
-        switch (form) {
+        return switch (form) {
             case RADIUS -> {
                 center = GeoCommands.place(call.argument(2), call.argument(3));
                 radius(4);
-                return 6;
+                yield 6;
             }
             case RADIUS_BY_MEMBER -> {
                 if (set != null) {
                     centerOn(call.argument(2));
                     radius(3);
                 }
-                return 5;
+                yield 5;
             }
             case SEARCH_STORE -> {
                 target = call.argument(1);
-                return 3;
+                yield 3;
             }
-            default -> {
-                return 2;
-            }
-        }
+            case SEARCH -> 2;
+        };
     }
 
     private void centerOn(byte[] member) {

@@ -44,6 +44,16 @@
       <type>test-jar</type>
     </dependency>
     <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-types</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
+      <groupId>dev.rondo</groupId>
+      <artifactId>rondo-replication</artifactId>
+      <type>test-jar</type>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

@@ -59,7 +59,7 @@ class ArchitectureTest {
             List.of("keyspace"),
             List.of("commit"),
             List.of("command"),
-            List.of("eviction"),
+            List.of("eviction", "replay"),
             // network
             List.of("net"),
             List.of("transport"),
@@ -67,7 +67,8 @@ class ArchitectureTest {
             List.of("acl", "pubsub", "metrics"),
             List.of("config", "client", "scripting"),
             List.of("dispatch"),
-            List.of("command.connection", "command.migrate", "command.script", "console"),
+            List.of("command.connection", "command.migrate", "command.script", "command.admin", "console"),
+            List.of("engine"),
             // persistence
             List.of("persistence"),
             List.of("backup"),
@@ -75,7 +76,7 @@ class ArchitectureTest {
             List.of("replication", "psync", "state", "replicated"),
             List.of("cluster"),
             // Only the assembly knows these, and so the rest knows data types only through their seam.
-            List.of("types", "modules", "consensus", "gateway", "relay", "metrics.node", "command.admin"),
+            List.of("types", "modules", "consensus", "gateway", "relay", "metrics.node"),
             List.of("bootstrap"),
             List.of(""), // the public API
             List.of("cli"));

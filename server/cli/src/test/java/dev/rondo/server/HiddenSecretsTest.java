@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.bootstrap.process.SeparateJvm;
 import dev.rondo.server.cli.Rondo;
 import java.io.IOException;
 import java.nio.file.Files;

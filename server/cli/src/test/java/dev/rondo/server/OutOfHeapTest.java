@@ -12,7 +12,6 @@ import ch.qos.logback.core.AppenderBase;
 import dev.rondo.server.bootstrap.NodeLifecycle;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.bootstrap.process.HeapWatch;
-import dev.rondo.server.bootstrap.process.SeparateJvm;
 import dev.rondo.server.cli.Rondo;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;

@@ -3,8 +3,8 @@ package dev.rondo.server;
 import static org.awaitility.Awaitility.await;
 
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

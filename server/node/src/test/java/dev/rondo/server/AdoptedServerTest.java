@@ -19,12 +19,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts with the directives and files of an existing Redis or Valkey. */
 @Timeout(120)
+@Tag("slow")
 class AdoptedServerTest {
     /** Valkey 9.1 has saved it while it owned the key "a", and was importing the slot of the key "b". */
     private static final String SAVED_DURING_IMPORT =

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ class BorrowedValuesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"single", "async", "raft"})
+    @Tag("slow")
     void logsHaveTheValues(String form, @TempDir Path folder) throws Exception {
         String[] directives = switch (form) {
             case "single" -> new String[] {"appendonly", "yes"};
@@ -129,6 +131,7 @@ class BorrowedValuesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {10_000, 100_000})
+    @Tag("slow")
     void getAndSetMakeLittleGarbage(int size) {
         try (PlainNode node = new PlainNode()) {
             WireClient client = node.connect();
@@ -154,6 +157,7 @@ class BorrowedValuesTest {
     }
 
     @Test
+    @Tag("slow")
     void theLogOfAReplicaTakesTheValues() throws Exception {
         try (LocalCluster cluster =
                         LocalCluster.start(2, "appendonly yes", "appendfsync always", "commit-mode replica");

@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -180,6 +181,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void otherNodesLetTheUserInWithoutSeeingThePassword() throws IOException {
         String[] directives = PlainNode.clusterOfOne("requirepass", "secret");
         try (PlainNode node = start(directives);
@@ -287,6 +289,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void aShardedClusterIsAskedAboutSlotsAndOnlyOnceForWhatItRefuses() throws IOException {
         try (PlainNode node = start(PlainNode.clusterOfOne("enable-admin-command", "no"))) {
             BufferedReader events = follow();
@@ -300,6 +303,7 @@ class ConsoleTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplicatedServerIsAskedAboutItsLogAndNotAboutSlots() throws IOException, StartException {
         try (LocalCluster group =
                 LocalCluster.start(1, "cluster-enabled no", "commit-mode async", "console-port " + port)) {

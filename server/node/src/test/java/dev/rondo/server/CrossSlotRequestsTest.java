@@ -14,11 +14,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Requests with keys of several slots, as clients of a cluster of one see them. The keys a, b and c have other groups.
  */
+@Tag("slow")
 class CrossSlotRequestsTest {
     private static int replicaPort;
     private static PlainNode node;

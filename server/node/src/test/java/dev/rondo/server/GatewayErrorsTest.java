@@ -17,11 +17,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An error of the gateway tells the truth: a refusal has changed nothing, and advice helps. */
+@Tag("slow")
 class GatewayErrorsTest {
     private static GatewayCluster cluster;
     private final WireClient client = cluster.connect();

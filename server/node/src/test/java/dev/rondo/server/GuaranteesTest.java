@@ -9,11 +9,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Statements of the manual's page on guarantees that need whole nodes and belong to no other test. */
+@Tag("slow")
 class GuaranteesTest {
     @ParameterizedTest
     @ValueSource(strings = {"async", "replica", "raft"})

@@ -1,7 +1,7 @@
 package dev.rondo.server;
 
-import static dev.rondo.server.LargeEffectsTest.addPendingEntries;
-import static dev.rondo.server.LargeEffectsTest.claimAll;
+import static dev.rondo.server.dispatch.LargeClaims.addPendingEntries;
+import static dev.rondo.server.dispatch.LargeClaims.claimAll;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The cases of {@link LargeEffectsTest} in their real sizes, for each way that an effect can take. */
+/** The cases of {@code LargeEffectsTest} in their real sizes, for each way that an effect can take. */
 @Tag("soak")
 class HugeEffectsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -3,13 +3,15 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.net.FreePorts;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script that reads the whole keyspace sees one state of it. */
+@Tag("slow")
 class KeyspaceInScriptsTest {
     @ParameterizedTest
     @ValueSource(strings = {"single", "replicated", "async", "raft"})

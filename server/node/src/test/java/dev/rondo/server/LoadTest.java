@@ -15,9 +15,11 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The commands that look at slots and keys, such as CLUSTER SLOT-STATS and HOTKEYS, on a cluster of one node. */
+@Tag("slow")
 class LoadTest {
     private static PlainNode node;
     private static WireClient client;

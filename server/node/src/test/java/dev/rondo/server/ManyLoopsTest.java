@@ -8,9 +8,11 @@ import dev.rondo.server.config.StartException;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node with several event loops. */
+@Tag("slow")
 class ManyLoopsTest {
     private static final int LISTS = 50;
     private static final int ELEMENTS = 100;

@@ -8,11 +8,13 @@ import dev.rondo.server.WireClient.Err;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nothing that an observer of a node sees lets it log in as another user, or join as a node. */
+@Tag("slow")
 class ObservedSecretsTest {
     private static final String SECRET = "s3cret";
     private static PlainNode node;

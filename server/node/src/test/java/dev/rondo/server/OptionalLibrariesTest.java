@@ -2,17 +2,18 @@ package dev.rondo.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.bootstrap.process.SeparateJvm;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A program that depends on the server does not get the libraries that its POM calls optional. */
+@Tag("slow")
 class OptionalLibrariesTest {
     @Test
     void anEmbeddedNodeNeedsNeitherLogbackNorPicocli(@TempDir Path folder) throws Exception {

@@ -2,11 +2,12 @@ package dev.rondo.server;
 
 import dev.rondo.membership.placement.table.SlotTable;
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.command.Clock;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.consensus.data.ShadowKeyspace;
+import dev.rondo.server.consensus.data.RecordReplay;
+import dev.rondo.server.net.FreePorts;
+import dev.rondo.server.replay.ShadowKeyspace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -24,7 +25,7 @@ public final class PlainNode implements AutoCloseable {
     }
 
     private PlainNode(RondoServerBuilder builder) {
-        this(builder, new ShadowKeyspace());
+        this(builder, new ShadowKeyspace(new RecordReplay()));
     }
 
     private PlainNode(RondoServerBuilder builder, ShadowKeyspace shadow) {
@@ -43,7 +44,7 @@ public final class PlainNode implements AutoCloseable {
 
     /** As the other method, with hooks such as a clock. */
     public static PlainNode shadowed(TestHooks hooks, String... directives) {
-        ShadowKeyspace shadow = new ShadowKeyspace();
+        ShadowKeyspace shadow = new ShadowKeyspace(new RecordReplay());
         return new PlainNode(set(plain(), directives).with(hooks.withObserver(shadow::follow)), shadow);
     }
 

@@ -22,11 +22,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a stranger gets at each port of a node with a password. */
+@Tag("slow")
 class PortAccessTest {
     private static final String SECOND_ADDRESS = "127.0.0.2";
     private static final Map<String, Integer> ports = new HashMap<>();

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.FreePorts;
 import dev.rondo.server.net.tls.TestAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,10 +16,12 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** REPLICAOF and PSYNC in the cases that a real redis-server can't be made to show. */
+@Tag("slow")
 class ReplicaOfTest {
     private final ScriptedSource source = new ScriptedSource();
     private final PlainNode node = new PlainNode();

@@ -15,9 +15,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The replica port of one of two nodes. Each serves half of the slots, and has copies of the others. */
+@Tag("slow")
 class ReplicaPortTest {
     private static PlainNode node;
     private static PlainNode other;

@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.bootstrap.TestHooks;
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.dispatch.LargeClaims;
+import dev.rondo.server.net.FreePorts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,11 +23,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** The commands of a single server in a replicated one. All tests share a group. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class ReplicatedCommandsTest {
     private final Map<Integer, Integer> replicaPorts = new ConcurrentHashMap<>();
     private final List<WireClient> clients = new ArrayList<>();
@@ -222,7 +225,7 @@ class ReplicatedCommandsTest {
     @Test
     void aClaimThatIsTooLargeForTheLogCostsNoElection() {
         RondoServer before = group.primary();
-        LargeEffectsTest.assertHugeClaimIsRefused(primary);
+        LargeClaims.assertHugeClaimIsRefused(primary);
         assertEquals(before, group.primary());
     }
 

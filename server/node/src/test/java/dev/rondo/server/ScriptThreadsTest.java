@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What clients of a cluster are told while a script does not end. */
+@Tag("slow")
 class ScriptThreadsTest {
     private final PlainNode node = new PlainNode(PlainNode.clusterOfOne("busy-reply-threshold", "100"));
     private final WireClient client = node.connect();

@@ -26,11 +26,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * What the replicas of each slot are told in a cluster, when a transaction or script changes several, or breaks off.
  */
+@Tag("slow")
 class SlotEffectsTest {
     private static final int SLOT_OF_A = 15495;
     private static final int SLOT_OF_B = 3300;

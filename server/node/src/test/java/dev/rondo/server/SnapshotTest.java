@@ -26,6 +26,8 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,12 +47,8 @@ class SnapshotTest {
     }
 
     /** Waits until the condition is true. */
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long endNs = System.nanoTime() + 20_000_000_000L;
-        while (!condition.call()) {
-            assertTrue(System.nanoTime() - endNs < 0, "never");
-            Thread.sleep(10);
-        }
+    private static void await(Callable<Boolean> condition) {
+        Awaitility.await().until(condition);
     }
 
     @Test
@@ -298,6 +296,7 @@ class SnapshotTest {
      * the same sum, and no second key ahead of the first.
      */
     @Test
+    @Tag("slow")
     void aFileShowsOneMoment() throws Exception {
         try (RondoServer server = start("save", "", "rdb-key-save-delay", "5");
                 WireClient client = WireClient.to(server.port())) {

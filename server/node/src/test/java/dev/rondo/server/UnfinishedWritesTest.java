@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Commands on all keys, while transactions and scripts are in the middle of their writes. */
 @Timeout(120)
+@Tag("slow")
 class UnfinishedWritesTest {
     private static final int ROUNDS = 10;
     /** Deletes its key, and writes it again when the channel "go" has a subscriber. */

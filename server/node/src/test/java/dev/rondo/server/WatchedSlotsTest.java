@@ -8,9 +8,11 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Mode {@code raft} without {@code cross-slot-transactions}: writes that depend on a key of another slot. */
+@Tag("slow")
 class WatchedSlotsTest {
     private static final String OTHER_SLOT = "Script attempted to access keys that do not hash to the same slot";
 

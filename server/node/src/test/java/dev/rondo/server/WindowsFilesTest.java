@@ -5,13 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.jimfs.Configuration;
 import com.google.common.jimfs.Jimfs;
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.net.FreePorts;
 import java.nio.file.FileSystem;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A file system with the rules of Windows: no permissions of POSIX, no sync of a folder, and fewer legal names. */
+@Tag("slow")
 class WindowsFilesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource({"single, no, async", "replicated, no, raft", "sharded, yes, async", "sharded raft, yes, raft"})

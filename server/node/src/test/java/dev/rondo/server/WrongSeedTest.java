@@ -3,13 +3,15 @@ package dev.rondo.server;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.FreePorts;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node says if its seed is not a bus port. Only a real bus shows this. */
+@Tag("slow")
 class WrongSeedTest {
     @TempDir
     Path folder;

@@ -6,7 +6,7 @@ import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.consensus.data.ShadowKeyspace;
+import dev.rondo.server.replay.ShadowKeyspace;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

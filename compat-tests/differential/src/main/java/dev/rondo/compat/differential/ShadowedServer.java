@@ -8,13 +8,14 @@ import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.consensus.data.ShadowKeyspace;
+import dev.rondo.server.consensus.data.RecordReplay;
+import dev.rondo.server.replay.ShadowKeyspace;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /** A single server in this JVM, which a {@link ShadowKeyspace} follows. */
 final class ShadowedServer implements AutoCloseable {
-    private final ShadowKeyspace shadow = new ShadowKeyspace();
+    private final ShadowKeyspace shadow = new ShadowKeyspace(new RecordReplay());
     private final Path folder = RondoNodes.newFolder();
     private final NodeLifecycle server;
 

@@ -1,7 +1,7 @@
 package dev.rondo.compat.testkit;
 
 import dev.rondo.compat.testkit.resp.RespConnection;
-import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.net.FreePorts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

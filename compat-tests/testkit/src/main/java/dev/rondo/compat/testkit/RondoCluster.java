@@ -2,8 +2,8 @@ package dev.rondo.compat.testkit;
 
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.keyspace.KeySlot;
+import dev.rondo.server.net.FreePorts;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.rondo.compat.testkit;
 
-import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.net.FreePorts;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.rondo.compat.testkit;
 
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
-import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.net.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

@@ -2,9 +2,9 @@ package dev.rondo.server.cli;
 
 import dev.rondo.server.LocalCluster;
 import dev.rondo.server.RondoServer;
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.bootstrap.process.LogSetup;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.net.FreePorts;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.resp.Ascii;

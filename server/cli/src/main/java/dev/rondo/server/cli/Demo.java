@@ -2,9 +2,9 @@ package dev.rondo.server.cli;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.cli.transfer.AofConverter;
 import dev.rondo.server.file.Folders;
+import dev.rondo.server.net.FreePorts;
 import dev.rondo.server.net.PortProbe;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;

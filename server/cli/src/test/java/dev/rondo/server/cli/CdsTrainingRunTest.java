@@ -1,6 +1,6 @@
 package dev.rondo.server.cli;
 
-import dev.rondo.server.bootstrap.process.SeparateJvm;
+import dev.rondo.server.SeparateJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;

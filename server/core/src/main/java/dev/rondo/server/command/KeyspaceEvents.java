@@ -43,6 +43,19 @@ public final class KeyspaceEvents {
 
     /** The channels of this node. */
     public interface Channels {
+        /** Nobody subscribes. */
+        Channels NONE = new Channels() {
+            @Override
+            public boolean hasNoSubscribers() {
+                return true;
+            }
+
+            @Override
+            public int deliver(byte[] channel, byte[] message) {
+                return 0;
+            }
+        };
+
         /** Whether nobody has subscribed to any channel or pattern. */
         boolean hasNoSubscribers();
 

@@ -20,18 +20,6 @@ public final class CommandRunner {
     private final Slot slot;
     final Call call;
 
-    private static final class NoSubscribers implements KeyspaceEvents.Channels {
-        @Override
-        public boolean hasNoSubscribers() {
-            return true;
-        }
-
-        @Override
-        public int deliver(byte[] channel, byte[] message) {
-            return 0;
-        }
-    }
-
     /** @param commitPath receives the effects */
     public CommandRunner(CommandTable table, Databases databases, CommitPath commitPath) {
         this.table = table;
@@ -42,7 +30,7 @@ public final class CommandRunner {
                 commitPath,
                 new CommandStats(table.size()).newShard(),
                 new SplittableRandom(1),
-                new KeyspaceEvents(new NoSubscribers()),
+                new KeyspaceEvents(KeyspaceEvents.Channels.NONE),
                 true);
     }
 

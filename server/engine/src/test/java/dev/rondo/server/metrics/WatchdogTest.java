@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.metrics.Watchdog.Verdict;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -61,7 +60,7 @@ class WatchdogTest {
                 lock.unlock();
             }
         });
-        await().atMost(Duration.ofSeconds(20)).until(lock::hasQueuedThreads);
+        await().until(lock::hasQueuedThreads);
     }
 
     @Test
@@ -92,7 +91,7 @@ class WatchdogTest {
                 },
                 "the holder");
         holder.start();
-        await().atMost(Duration.ofSeconds(20)).until(lock::isLocked);
+        await().until(lock::isLocked);
         blockWatched();
 
         lookFor(5);

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client who chooses keys with the same hash slows down no script, and {@code pairs} has the order of Redis. */
@@ -63,6 +64,7 @@ class ChosenKeysTest {
     }
 
     @Test
+    @Tag("slow")
     void anObjectOfChosenKeysIsReadAsFastAsAnother() {
         List<String> keys = withOneHash(16);
         assertEquals(

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -207,6 +208,7 @@ class InterpreterTest {
                 "local t = {} while true do t[#t + 1] = {unpack({}, 1, 7900)} end",
                 "local function f(...) f(1, ...) end f(unpack({}, 1, 7000))"
             })
+    @Tag("slow")
     void aScriptThatTakesTooMuchMemoryEnds(String body) {
         String reply = lua.eval(body);
         assertTrue(reply.startsWith("-ERR not enough memory"), reply);

@@ -6,10 +6,10 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Scripts;
-import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.persistence.aof.SlotReplay;
 import dev.rondo.server.persistence.snapshot.LoadException;
+import dev.rondo.server.replay.Replayer;
 import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.scripting.FunctionLibrary;
 import dev.rondo.server.scripting.LibraryAnnouncement;
@@ -21,7 +21,8 @@ record AofSlotDisk(CoreParts core, SlotHistory positions) implements SlotDisk {
 
     @Override
     public void load() throws StartException {
-        core.storage.load(new LoadedSlots(core.replayer, core.commands(), core.scripts), positions, core.clock.nowMs());
+        core.storage.load(
+                new LoadedSlots(core.replayer, core.commands(), core.engine.scripts()), positions, core.clock.nowMs());
         core.config.whenChanged(core.storage::follow);
     }
 

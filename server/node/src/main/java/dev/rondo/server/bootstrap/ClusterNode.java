@@ -1,7 +1,6 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ClusterAddress;
-import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.bootstrap.state.ClusterState;
@@ -16,6 +15,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.OutputLimits;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.SharedState;
+import dev.rondo.server.engine.ConfiguredUsers;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
@@ -48,7 +48,7 @@ abstract class ClusterNode implements NodeForm {
         this.core = core;
         this.config = core.config;
         this.address = new ClusterAddress(config, setup.addresses());
-        core.heap.tick(); // the first report and the first syncs need the limit
+        core.engine.heap().tick(); // the first report and the first syncs need the limit
         NodeIdFile idFile = NodeIdFile.open(
                 core.runtime.secureRandom(),
                 core.folder(),
@@ -61,7 +61,7 @@ abstract class ClusterNode implements NodeForm {
                                 setup.platform().groups(),
                                 address.member(idFile.id(), core.runtime),
                                 idFile,
-                                core.watchdog,
+                                core.engine.watchdog(),
                                 core::stopRefused),
                         ClusterService::close);
         this.state = setup.rollback()
@@ -70,7 +70,7 @@ abstract class ClusterNode implements NodeForm {
                                 cluster,
                                 config,
                                 core.folder(),
-                                core.scripts,
+                                core.engine.scripts(),
                                 announcement -> core.logLibrary(announcement, announcement.version())),
                         ClusterState::close);
     }
@@ -167,7 +167,7 @@ abstract class ClusterNode implements NodeForm {
 
     @Override
     public Consumer<Watchdog.Verdict> watchThreads() {
-        replicator().watchBy(core.watchdog);
+        replicator().watchBy(core.engine.watchdog());
         return cluster.watchThreads();
     }
 
@@ -206,7 +206,10 @@ abstract class ClusterNode implements NodeForm {
         long beganAtNs = core.runtime.nanoTime();
         long timeoutMs = isOrderly ? config.get(Config.LEAVE_TIMEOUT) * MS_PER_S : 0;
         return List.of(
-                cluster::stopJoining, core.scripts::killOverdue, () -> handOver(listener, timeoutMs, isOrderly), () -> {
+                cluster::stopJoining,
+                core.engine.scripts()::killOverdue,
+                () -> handOver(listener, timeoutMs, isOrderly),
+                () -> {
                     long usedMs = TimeUnit.NANOSECONDS.toMillis(core.runtime.nanoTime() - beganAtNs);
                     listener.finish(Math.max(LAST_REPLIES_TIMEOUT_MS, stopBudgetMs() - usedMs));
                 });

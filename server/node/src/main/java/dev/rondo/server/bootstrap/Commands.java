@@ -11,31 +11,12 @@ import dev.rondo.server.cluster.commands.WriteTracker;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.command.CommandException;
-import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
-import dev.rondo.server.command.RedisModule;
-import dev.rondo.server.command.admin.AclCommands;
-import dev.rondo.server.command.admin.ConfigCommands;
-import dev.rondo.server.command.admin.DebugCommands;
-import dev.rondo.server.command.admin.IntrospectionCommands;
-import dev.rondo.server.command.admin.LatencyCommands;
-import dev.rondo.server.command.admin.MemoryCommands;
-import dev.rondo.server.command.admin.ModuleCommands;
-import dev.rondo.server.command.admin.ObserverCommands;
-import dev.rondo.server.command.admin.ServerCommands;
-import dev.rondo.server.command.admin.SnapshotCommands;
-import dev.rondo.server.command.connection.ClientCommands;
-import dev.rondo.server.command.connection.ConnectionCommands;
-import dev.rondo.server.command.connection.PubSubCommands;
-import dev.rondo.server.command.connection.TransactionCommands;
-import dev.rondo.server.command.migrate.MigrateCommand;
-import dev.rondo.server.command.script.FunctionCommands;
-import dev.rondo.server.command.script.ScriptCommands;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.engine.EngineCommands;
 import dev.rondo.server.gateway.LinkCommands;
-import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.generic.PieceCommands;
 import java.util.ArrayList;
@@ -47,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** All commands of a node, by family. */
 public final class Commands {
-    /** Maximum number of commands and subcommands. */
-    public static final int MAX_COMMANDS = 1024;
-
     private Commands() {}
 
     /**
@@ -58,47 +36,10 @@ public final class Commands {
      * @param maxStringBytes maximum length of a string (proto-max-bulk-len)
      */
     public static List<CommandSpec> ofData(LongSupplier maxStringBytes) {
-        List<CommandSpec> all = ofData(BuiltIns.families(AllTypes.DEFINITIONS, maxStringBytes));
+        List<CommandSpec> all = EngineCommands.ofData(BuiltIns.families(AllTypes.DEFINITIONS, maxStringBytes));
         all.add(CommandSpec.command("rondo", -2)
                 .subcommands(PieceCommands.subcommands().toArray(CommandSpec[]::new))
                 .container());
-        return all;
-    }
-
-    static List<CommandSpec> ofData(List<CommandFamily> families) {
-        List<CommandSpec> all = new ArrayList<>();
-        for (CommandFamily family : families) {
-            List<CommandSpec> commands = family.commands();
-            RedisModule module = family.module();
-            if (module != null) {
-                commands.forEach(spec -> spec.belongsTo(module));
-            }
-            all.addAll(commands);
-        }
-        all.addAll(TransactionCommands.commands());
-        return all;
-    }
-
-    /** The commands about connections and the node itself. */
-    public static List<CommandSpec> ofNode(NodeParts parts, Storage storage, List<CommandFamily> families) {
-        List<CommandSpec> all = new ArrayList<>();
-        all.addAll(new ConnectionCommands(parts).commands());
-        all.addAll(new ClientCommands(parts).commands());
-        all.addAll(new ServerCommands(parts, storage).commands());
-        all.addAll(new ConfigCommands(parts, storage).commands());
-        all.addAll(new IntrospectionCommands(parts, families).commands());
-        all.addAll(new PubSubCommands(parts).commands());
-        all.addAll(new AclCommands(parts).commands());
-        all.addAll(new DebugCommands(parts).commands());
-        all.addAll(new MemoryCommands(parts).commands());
-        all.addAll(ModuleCommands.commands(() -> parts.node().get().commands()));
-        all.addAll(new SnapshotCommands(storage).commands());
-        all.addAll(new MigrateCommand(parts).commands());
-
-        all.addAll(new ObserverCommands(parts).commands());
-        all.addAll(new LatencyCommands(parts).commands());
-        all.addAll(new ScriptCommands(parts.scripts(), parts.shared()).commands());
-        all.addAll(new FunctionCommands(parts.scripts(), parts.shared()).commands());
         return all;
     }
 

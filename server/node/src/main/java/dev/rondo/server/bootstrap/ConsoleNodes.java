@@ -1,12 +1,12 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.membership.Member;
-import dev.rondo.server.bootstrap.directives.ConfiguredTls;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.console.NodeAddress;
 import dev.rondo.server.console.Nodes;
 import dev.rondo.server.console.Topic;
+import dev.rondo.server.engine.ConfiguredTls;
 import dev.rondo.server.net.Endpoint;
 import java.util.ArrayList;
 import java.util.EnumSet;

@@ -1,38 +1,30 @@
 package dev.rondo.server.bootstrap;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.bootstrap.process.HeapMeter;
-import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.command.Clock;
-import dev.rondo.server.command.CommandStats;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.PauseGate;
-import dev.rondo.server.dispatch.Scripts;
-import dev.rondo.server.dispatch.replay.Replayer;
+import dev.rondo.server.engine.Engine;
+import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.keyspace.Databases;
-import dev.rondo.server.metrics.Watchdog;
-import dev.rondo.server.metrics.node.NodeInfo;
 import dev.rondo.server.persistence.Storage;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.psync.ReplicaFeed;
 import dev.rondo.server.psync.ReplicaOf;
-import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Relay;
+import dev.rondo.server.replay.Replayer;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.LibraryAnnouncement;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that a node has in every form, and that its {@link NodeForm} builds on: keys, files, scripts, subscribers.
+ * The parts that a node has in every form, and that its {@link NodeForm} builds on: the engine, keys and files.
  * Some need parts that are made later. They ask for those only when they run.
  */
 final class CoreParts {
@@ -53,19 +45,11 @@ final class CoreParts {
     final Config config;
     final Clock clock;
     final Databases databases;
-    final String runId;
-    final CommandStats stats = new CommandStats(Commands.MAX_COMMANDS);
-    final PauseGate pauseGate = new PauseGate();
-    final Broker broker = new Broker(new ToOtherServers());
-    final Housekeeping housekeeping;
-    final Watchdog watchdog;
-    final HeapMeter heap;
+    final Engine engine;
     final Replayer replayer;
     final ReplicaFeed feed;
-    final Scripts scripts;
     final SnapshotSource snapshotSource;
     final Storage storage;
-    private final AtomicReference<Node> node = new AtomicReference<>();
     private final CompletableFuture<StopSequence> stop = new CompletableFuture<>();
     private volatile Relay otherNodes = Relay.NONE;
     private volatile Primacy primacy = new OnlyPrimary();
@@ -77,28 +61,18 @@ final class CoreParts {
         this.config = setup.config();
         this.clock = clock;
         this.databases = databases;
-        this.runId = NodeInfo.newRunId(runtime);
-        this.housekeeping = setup.rollback().add(new Housekeeping(runtime), Housekeeping::close);
-        this.watchdog = new Watchdog(runtime, () -> config.get(Config.NODE_TIMEOUT_MS));
-        databases.tracking().notifier(task -> housekeeping.after(0, task));
-        this.heap = new HeapMeter(runtime, databases.memory());
-        this.replayer = new Replayer(databases, this::commands, stats);
+        this.engine = new Engine(setup.platform().sockets(), config, clock, databases, new ToOtherServers());
+        setup.rollback().add(engine.housekeeping(), Housekeeping::close);
+        this.replayer = new Replayer(databases, this::commands, engine.stats());
         this.feed =
                 new ReplicaFeed(config, databases, this::commands, () -> primacy.term(), () -> primacy.replicationId());
-        this.scripts = new Scripts(
-                runtime, this::node, databases.isSharded(), () -> config.get(Config.BUSY_REPLY_THRESHOLD_MS));
-        this.snapshotSource = new NodeSnapshotSource(scripts, history, stats, clock, pauseGate);
+        this.snapshotSource =
+                new NodeSnapshotSource(engine.scripts(), history, engine.stats(), clock, engine.pauseGate());
         this.storage = new Storage(config, folder(), databases, snapshotSource, this::holdBack);
     }
 
     Path folder() {
         return setup.directory().path();
-    }
-
-    /** By default, one core is left to replication, the disk and the garbage collector. */
-    int eventLoops() {
-        int loops = config.get(Config.IO_THREADS);
-        return loops > 0 ? loops : Math.max(1, runtime.processors() - 1);
     }
 
     /** Appends a change of a function library to the log, in a cluster with its version. */
@@ -114,20 +88,16 @@ final class CoreParts {
     /** Holds writes back while the disk is too slow for them. */
     private void holdBack(boolean isBehind) {
         if (isBehind) {
-            pauseGate.pause(PauseGate.Cause.DISK, PauseGate.Mode.WRITE, Long.MAX_VALUE);
+            engine.pauseGate().pause(PauseGate.Cause.DISK, PauseGate.Mode.WRITE, Long.MAX_VALUE);
         } else {
-            pauseGate.unpause(PauseGate.Cause.DISK);
+            engine.pauseGate().unpause(PauseGate.Cause.DISK);
         }
     }
 
     // ---- parts that are made later ----
 
-    void connect(Node made) {
-        node.set(made);
-    }
-
     Node node() {
-        return requireNonNull(node.get());
+        return engine.node();
     }
 
     CommandTable commands() {
@@ -165,7 +135,7 @@ final class CoreParts {
 
         @Override
         public String replicationId() {
-            return runId;
+            return engine.runId();
         }
 
         @Override

@@ -1,8 +1,8 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.cluster.Replicator;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.engine.ConfiguredUsers;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
 import java.io.IOException;

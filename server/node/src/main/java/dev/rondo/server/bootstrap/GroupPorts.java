@@ -1,6 +1,5 @@
 package dev.rondo.server.bootstrap;
 
-import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.cluster.commands.LogTracker;
 import dev.rondo.server.cluster.commands.RoleCommand;
 import dev.rondo.server.cluster.safety.SafetyCheck;
@@ -10,6 +9,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.consensus.ReplicatedForm;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
 import dev.rondo.server.metrics.Metrics;
@@ -53,7 +53,7 @@ final class GroupPorts implements ClientPorts {
         this.parts = parts;
         this.group = form.group();
         this.config = node.config;
-        this.housekeeping = node.core.housekeeping;
+        this.housekeeping = node.core.engine.housekeeping();
         this.relay = new RelayService(parts, group, node.cluster.transport());
         this.role = new RoleCommands(group, primaryRole);
     }

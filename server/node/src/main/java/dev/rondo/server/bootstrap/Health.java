@@ -26,7 +26,7 @@ final class Health {
     Health(NodeForm form, ClientPorts ports, Listener listener, BooleanSupplier isClosing) {
         this.core = form.core();
         this.databases = core.databases;
-        this.watchdog = core.watchdog;
+        this.watchdog = core.engine.watchdog();
         this.form = form;
         this.ports = ports;
         this.listener = listener;
@@ -44,7 +44,8 @@ final class Health {
         for (int i = 0; i < loops.size(); i++) {
             watchdog.watch(EVENT_LOOP + i, loops.get(i));
         }
-        watchdog.watchBackground("housekeeping", task -> core.housekeeping.after(0, task));
+        watchdog.watchBackground(
+                "housekeeping", task -> core.engine.housekeeping().after(0, task));
         watchdog.start(form.watchThreads());
     }
 
@@ -66,7 +67,8 @@ final class Health {
     }
 
     /** Why the node does not serve, as a sentence; null if it does. */
-    @Nullable String outage() {
+    @Nullable
+    String outage() {
         String outage = outage(true);
         return outage != null ? outage : form.linkFault();
     }
@@ -76,7 +78,8 @@ final class Health {
      * whether other nodes can depend on this one: a node that was replaced, or has a failing disk, needs traffic while
      * it has slots.
      */
-    @Nullable String whyNotReady() {
+    @Nullable
+    String whyNotReady() {
         boolean servesNoSlot = databases.get(0).keyCounts().slots(KeyCounts.Holding.SERVED) == 0;
         String outage = outage(servesNoSlot);
         if (outage != null) {
@@ -109,7 +112,8 @@ final class Health {
         return form.outage(mustBeDependable);
     }
 
-    @Nullable String pendingWork() {
+    @Nullable
+    String pendingWork() {
         return form.pendingWork();
     }
 }

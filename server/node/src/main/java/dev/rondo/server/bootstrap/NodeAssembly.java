@@ -5,51 +5,38 @@ import dev.rondo.server.acl.Users;
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.backup.node.SnapshotSessions;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
-import dev.rondo.server.bootstrap.directives.ConfiguredTls;
-import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
-import dev.rondo.server.bootstrap.directives.LiveConfig;
 import dev.rondo.server.bootstrap.process.GcPacing;
 import dev.rondo.server.bootstrap.process.HeapTrimmer;
-import dev.rondo.server.client.Clients;
-import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.cluster.safety.SafetyCheck;
 import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.CommandTable;
-import dev.rondo.server.command.ErrorStats;
-import dev.rondo.server.command.KeyspaceEvents;
-import dev.rondo.server.command.admin.ReplicaOfCommands;
-import dev.rondo.server.command.connection.NodeTracking;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.console.Console;
-import dev.rondo.server.dispatch.AccessControl;
 import dev.rondo.server.dispatch.Dispatcher;
-import dev.rondo.server.dispatch.MemoryStats;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
-import dev.rondo.server.dispatch.observer.Observers;
-import dev.rondo.server.keyspace.Databases;
+import dev.rondo.server.engine.ClientService;
+import dev.rondo.server.engine.ConfiguredTls;
+import dev.rondo.server.engine.ConfiguredUsers;
+import dev.rondo.server.engine.EngineCommands;
+import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.keyspace.NodeMemory;
-import dev.rondo.server.memory.EffectCarrier;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.Metrics;
-import dev.rondo.server.metrics.node.NodeInfo;
 import dev.rondo.server.metrics.node.NodeMetrics;
 import dev.rondo.server.net.Listener;
-import dev.rondo.server.net.ListenerSettings;
-import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
+import dev.rondo.server.persistence.SnapshotCommands;
 import dev.rondo.server.psync.PrimaryRole;
 import dev.rondo.server.psync.ReplicaOf;
+import dev.rondo.server.psync.ReplicaOfCommands;
 import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.generic.PieceCommands;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +51,7 @@ final class NodeAssembly {
     private final Sockets sockets;
     private final Listener listener;
     private final Health health;
-    private final PeriodicTasks tasks;
+    private final ClientService service;
     private final StartSequence startSequence;
     private final StopSequence stopSequence;
 
@@ -77,7 +64,11 @@ final class NodeAssembly {
         NodeRuntime runtime = core.runtime;
 
         ConfiguredTls tls = new ConfiguredTls(runtime);
-        NodeParts parts = nodeParts(tls);
+        NodeParts parts = core.engine.newParts(
+                tls::outgoing,
+                form.shared(),
+                () -> stopSequence().stop(),
+                () -> stopSequence().stopNow());
         ReplicaOf replicaOf = new ReplicaOf(parts, new ReplicaOfHost(), core.feed, core.folder());
         PrimaryRole primaryRole = new PrimaryRole(replicaOf, core.feed);
         ClientPorts clientPorts = form.newPorts(parts, primaryRole);
@@ -85,71 +76,34 @@ final class NodeAssembly {
         SnapshotSessions snapshots =
                 new SnapshotSessions(runtime, config, core::node, core.snapshotSource, form.backupCluster());
         BackupSchedule backups = new BackupSchedule(runtime, snapshots);
-        Node node = newNode(parts, commands(parts, replicaOf, snapshots, clientPorts, safety));
-        core.connect(node);
+        List<CommandSpec> commands = commands(parts, replicaOf, snapshots, clientPorts, safety);
+        CommitMode commitMode = setup.hooks().commits().apply(form.newCommitMode());
+        Node node = core.engine.newNode(commands, form.ownership(), commitMode, core.storage);
 
-        this.listener = new Listener(sockets, listenerSettings(), clientPorts::newHandler, parts.network());
-        setup.rollback().add(listener, Listener::close);
-        tls.apply(config, listener, core.housekeeping);
-        NodeInfo nodeInfo = new NodeInfo(
-                sockets,
-                core::node,
-                core.storage,
-                config,
-                parts.network(),
-                core.broker,
-                core.watchdog,
-                core.runId,
-                listener::port);
-        nodeInfo.addTo(parts.info(), text -> primaryRole.writeInfo(text, 0, List.of(), false));
+        this.service = new ClientService(
+                core.engine,
+                parts,
+                setup.addresses().all(),
+                clientPorts::newHandler,
+                text -> primaryRole.writeInfo(text, 0, List.of(), false));
+        this.listener = setup.rollback().add(service.listener(), Listener::close);
+        tls.apply(config, listener, core.engine.housekeeping());
         clientPorts.open(listener);
         if (config.get(Config.REPLICA_PORT) > 0) {
             listener.alsoOn(config.get(Config.REPLICA_PORT), () -> new Dispatcher(node, true));
         }
-        listener.protectWhile(() -> config.get(Config.PROTECTED_MODE)
-                && node.access().users().defaultAccount().user().needsNoPassword());
 
         this.health =
                 new Health(form, clientPorts, listener, () -> stopSequence().isClosing());
         Console console = newConsole(tls);
         Ports ports = new Ports(listener, console, newMonitoring(backups, console, clientPorts, safety));
-        LiveConfig liveConfig = new LiveConfig(
-                config,
-                listener,
-                this::listenerSettings,
-                node.clients(),
-                core.databases,
-                node.events(),
-                node.observers());
-        this.tasks = new PeriodicTasks(
-                node, core.storage, config, core.housekeeping, core.heap, nodeInfo, liveConfig, parts.activeExpiry());
-        this.startSequence = new StartSequence(form, liveConfig, ports, tasks, backups, health);
+        this.startSequence = new StartSequence(form, service, ports, backups, health);
         this.stopSequence = new StopSequence(form, ports, parts.slowReplies(), backups, replicaOf);
-        config.whenChanged(() -> MemoryStats.measure(node)); // compares a new limit with the present use
         if (!core.databases.isSharded()) { // as in Redis, a cluster has no REPLICAOF
-            core.housekeeping.every(ReplicaOf.TICK_MS, replicaOf::tick);
-            core.housekeeping.every(ReplicaOf.TICK_MS, core.feed::tick);
+            core.engine.housekeeping().every(ReplicaOf.TICK_MS, replicaOf::tick);
+            core.engine.housekeeping().every(ReplicaOf.TICK_MS, core.feed::tick);
         }
         core.connect(stopSequence);
-    }
-
-    private NodeParts nodeParts(ConfiguredTls tls) {
-        return new NodeParts(
-                sockets,
-                core::node,
-                config,
-                new Info(),
-                new NetworkStats(),
-                tls::outgoing,
-                core.broker,
-                new NodeTracking(core::node, core.housekeeping),
-                core.housekeeping,
-                new SlowReplyExecutor(core.runtime),
-                new AtomicBoolean(true),
-                core.scripts,
-                form.shared(),
-                () -> stopSequence().stop(),
-                () -> stopSequence().stopNow());
     }
 
     private List<CommandSpec> commands(
@@ -160,58 +114,14 @@ final class NodeAssembly {
             @Nullable SafetyCheck safety) {
         List<CommandFamily> families =
                 BuiltIns.families(core.setup.hooks().types(), () -> config.get(Config.MAX_BULK_BYTES));
-        List<CommandSpec> commands = new ArrayList<>(Commands.ofData(families));
-        commands.addAll(Commands.ofNode(parts, core.storage, families));
+        List<CommandSpec> commands = new ArrayList<>(EngineCommands.ofData(families));
+        commands.addAll(EngineCommands.ofNode(parts, families));
+        commands.addAll(new SnapshotCommands(core.storage).commands());
         commands.addAll(new ReplicaOfCommands(snapshots, replicaOf, core.feed).commands());
         List<CommandSpec> ofRondo = new ArrayList<>(List.of(snapshots.subcommand()));
         ofRondo.addAll(PieceCommands.subcommands());
         clientPorts.complete(commands, ofRondo, safety);
         return commands;
-    }
-
-    private Node newNode(NodeParts parts, List<CommandSpec> commands) throws StartException {
-        Databases databases = core.databases;
-        CommitMode commitMode = core.setup.hooks().commits().apply(form.newCommitMode());
-        databases.maxRequestBytes(commitMode.maxRequestBytes());
-        if (commitMode.maxRequestBytes() != Long.MAX_VALUE) {
-            databases.memory().limits().carrier(EffectCarrier.RAFT_LOG);
-        } else if (databases.isSharded()) {
-            databases.memory().limits().carrier(EffectCarrier.STREAM);
-        }
-        CommandTable table = new CommandTable(commands, config.renames().of(commands));
-        Users users = new Users();
-        AccessControl access = new AccessControl(users, table, config);
-        Clients clients = new Clients(core.runtime, core.clock, users);
-        clients.whenOpened(access::logInByCertificate);
-        return new Node(
-                core.runtime,
-                table,
-                databases,
-                form.ownership(),
-                commitMode,
-                access,
-                clients,
-                new KeyspaceEvents(core.broker),
-                new Observers(core.runtime, core.clock),
-                core.pauseGate,
-                core.stats,
-                new ErrorStats(),
-                core.clock,
-                core.scripts,
-                parts.network(),
-                core.storage);
-    }
-
-    private ListenerSettings listenerSettings() {
-        return new ListenerSettings(
-                core.setup.addresses().all(),
-                config.get(Config.PORT),
-                config.get(Config.TCP_BACKLOG),
-                config.get(Config.MAX_CLIENTS),
-                core.eventLoops(),
-                (int) (long) config.get(Config.MAX_BULK_BYTES),
-                config.get(Config.MAX_QUERY_BYTES),
-                config.get(Config.TCP_KEEPALIVE));
     }
 
     /** Returns null if the console has no port. */
@@ -233,7 +143,9 @@ final class NodeAssembly {
             return null;
         }
         List<Consumer<Metrics>> sources = new ArrayList<>();
-        sources.add(new NodeMetrics(core.node(), core.storage, config, form::commitModeName, core.watchdog)::addTo);
+        sources.add(
+                new NodeMetrics(core.node(), core.storage, config, form::commitModeName, core.engine.watchdog())
+                        ::addTo);
         sources.add(backups::addTo);
         sources.add(form::addTo);
         sources.add(metrics -> clientPorts.addTo(metrics, listener));
@@ -255,8 +167,8 @@ final class NodeAssembly {
         return stopSequence;
     }
 
-    PeriodicTasks tasks() {
-        return tasks;
+    ClientService service() {
+        return service;
     }
 
     Health health() {
@@ -275,10 +187,12 @@ final class NodeAssembly {
     /** See {@link NodeLifecycle#ownJvm}. */
     void ownJvm() {
         NodeMemory memory = core.databases.memory();
-        GcPacing.ofJvm(memory).ifPresent(pacing -> core.housekeeping.every(PeriodicTasks.TICK_MS, pacing::tick));
+        GcPacing.ofJvm(memory)
+                .ifPresent(pacing -> core.engine.housekeeping().every(Housekeeping.TICK_MS, pacing::tick));
         HeapTrimmer.ofJvm(core.runtime, memory)
-                .ifPresent(trimmer ->
-                        core.housekeeping.every(PeriodicTasks.TICK_MS, () -> trimmer.tick(core.runtime.nanoTime())));
+                .ifPresent(trimmer -> core.engine
+                        .housekeeping()
+                        .every(Housekeeping.TICK_MS, () -> trimmer.tick(core.runtime.nanoTime())));
     }
 
     int port() {

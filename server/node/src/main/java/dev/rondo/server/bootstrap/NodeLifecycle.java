@@ -154,7 +154,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
     /** Does at once what has become due by a jump of the clock. Returns when expired keys and fields are removed. */
     public void catchUpWithClock() {
-        parts.tasks().catchUpWithClock();
+        parts.service().catchUpWithClock();
     }
 
     /** Sets an action that runs when the node has stopped and released its data folder. */

@@ -31,8 +31,8 @@ final class RaftAssembly {
                                     core.folder(),
                                     clock,
                                     core::commands,
-                                    core.pauseGate,
-                                    core.watchdog,
+                                    core.engine.pauseGate(),
+                                    core.engine.watchdog(),
                                     core::stopRefused),
                             RaftParts::close);
         } catch (IOException e) {

@@ -13,6 +13,7 @@ import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.consensus.RaftParts;
 import dev.rondo.server.consensus.ReplicatedForm;
 import dev.rondo.server.dispatch.NodeParts;
+import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.psync.PrimaryRole;
@@ -38,14 +39,14 @@ final class ReplicatedNode extends ClusterNode {
                 cluster.streams(),
                 cluster.self().incarnation(),
                 this::streamLimitBytes,
-                new ClusterMessages(core.broker));
+                new ClusterMessages(core.engine.broker()));
         cluster.streams().connect(messages);
         core.publishThrough(messages);
         RaftParts parts = RaftAssembly.parts(this, GroupScheme.ONE_GROUP, clock);
         this.form = new ReplicatedForm(
                 parts,
-                core.stats,
-                core.scripts,
+                core.engine.stats(),
+                core.engine.scripts(),
                 new ConfiguredCommits(config),
                 ReplicatedForm.optionsFor(config.get(Config.COMMIT_MODE)));
         form.observe(core.feed::append);
@@ -93,11 +94,15 @@ final class ReplicatedNode extends ClusterNode {
     @Override
     public void startTasks() {
         NodeMemory memory = core.databases.memory();
-        core.housekeeping.every(
-                PeriodicTasks.TICK_MS,
-                () -> memory.limits()
-                        .keptForWritesBytes(
-                                group().isPrimary() ? 0 : memory.policy().roomForCommitsBytes()));
+        core.engine
+                .housekeeping()
+                .every(
+                        Housekeeping.TICK_MS,
+                        () -> memory.limits()
+                                .keptForWritesBytes(
+                                        group().isPrimary()
+                                                ? 0
+                                                : memory.policy().roomForCommitsBytes()));
     }
 
     @Override

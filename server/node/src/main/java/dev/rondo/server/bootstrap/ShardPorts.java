@@ -45,7 +45,7 @@ final class ShardPorts implements ClientPorts {
         node.addTo(parts.info());
         node.acceptLinks(listener);
         gateway.countSubscribers();
-        core.housekeeping.every(Gateway.TICK_MS, gateway::tick);
+        core.engine.housekeeping().every(Gateway.TICK_MS, gateway::tick);
         int port = core.config.get(Config.GATEWAY_PORT);
         if (port > 0) {
             listener.alsoOn(port, gateway::newHandler);

@@ -11,6 +11,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.Ownership;
+import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.Metrics;
@@ -33,17 +34,17 @@ abstract class ShardedNode extends ClusterNode {
         UnaryOperator<byte[][]> keysOf = command -> core.commands().storedKeysOf(command);
         Journal journal = hasAof ? core.storage.aofJournal(keysOf, positions) : Journal.NONE;
         ShardService.StreamParts streams = new ShardService.StreamParts(
-                ReplicationSettings.of(core.runtime).with(journal, core.eventLoops()),
+                ReplicationSettings.of(core.runtime).with(journal, core.engine.eventLoops()),
                 this::streamLimitBytes,
                 keysOf,
                 applier(),
-                new ClusterMessages(core.broker));
+                new ClusterMessages(core.engine.broker()));
         this.shards = new ShardService(
                 cluster,
                 core.databases.get(0),
                 setup.hooks().tombstoneBudget().get(),
                 streams,
-                core.broker,
+                core.engine.broker(),
                 () -> TimeUnit.SECONDS.toNanos(config.get(Config.FORMER_SLOTS_TIMEOUT)),
                 this::slotLeft);
         positions.keptBy(shards.replication());
@@ -98,9 +99,10 @@ abstract class ShardedNode extends ClusterNode {
 
     @Override
     public void startTasks() {
-        shards.renewAllowances(core.housekeeping::every);
-        core.housekeeping.every(
-                PeriodicTasks.TICK_MS, () -> shards.replication().limitStreams(core.databases.memory()));
+        shards.renewAllowances(core.engine.housekeeping()::every);
+        core.engine
+                .housekeeping()
+                .every(Housekeeping.TICK_MS, () -> shards.replication().limitStreams(core.databases.memory()));
     }
 
     @Override

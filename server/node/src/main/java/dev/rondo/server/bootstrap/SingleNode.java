@@ -75,7 +75,7 @@ final class SingleNode implements NodeForm {
         if (replayer.failed() > 0) {
             log.warn("{} commands of the append-only log have failed", replayer.failed());
         }
-        core.scripts.functions().announceTo(announcement -> core.logLibrary(announcement, 0));
+        core.engine.scripts().functions().announceTo(announcement -> core.logLibrary(announcement, 0));
         core.config.whenChanged(core.storage::follow);
         ReplicaOf.beginAsConfigured(core.config, core.databases);
     }

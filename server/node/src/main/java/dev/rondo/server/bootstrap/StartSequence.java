@@ -4,12 +4,13 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
-import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
-import dev.rondo.server.bootstrap.directives.LiveConfig;
+import dev.rondo.server.bootstrap.directives.LogLevel;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Node;
+import dev.rondo.server.engine.ClientService;
+import dev.rondo.server.engine.ConfiguredUsers;
 import java.io.IOException;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
@@ -19,8 +20,7 @@ import org.slf4j.LoggerFactory;
  * Starts the parts of a node in order. It runs once, on the thread that opens the node. Another thread may stop the
  * node meanwhile.
  */
-record StartSequence(
-        NodeForm form, LiveConfig liveConfig, Ports ports, PeriodicTasks tasks, BackupSchedule backups, Health health) {
+record StartSequence(NodeForm form, ClientService service, Ports ports, BackupSchedule backups, Health health) {
     private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
 
     /** Returns when the node serves clients. */
@@ -31,8 +31,8 @@ record StartSequence(
                 core.config, node.access().users(), node.access().rules());
         users.load();
         form.prepare(users);
-        liveConfig.start();
-        ports.listener().rename(node.commands().renamed());
+        service.applyDirectives();
+        LogLevel.follow(core.config);
         BindAddresses.unixSocket(core.config).ifPresent(ports.listener()::alsoOn);
         try {
             open(core);
@@ -44,7 +44,7 @@ record StartSequence(
             Thread.currentThread().interrupt();
             throw new StartException("interrupted while joining the cluster", e);
         }
-        tasks.start();
+        service.startTasks();
         form.startTasks();
         backups.start();
         health.startWatching();

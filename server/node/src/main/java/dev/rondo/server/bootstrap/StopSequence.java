@@ -6,14 +6,14 @@ import dev.rondo.runtime.ThreadOptions;
 import dev.rondo.runtime.Waits;
 import dev.rondo.server.backup.node.BackupSchedule;
 import dev.rondo.server.bootstrap.process.DataDirectory;
-import dev.rondo.server.bootstrap.process.HeapMeter;
 import dev.rondo.server.bootstrap.process.HeapWatch;
-import dev.rondo.server.bootstrap.process.Housekeeping;
 import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.console.Console;
 import dev.rondo.server.dispatch.Scripts;
+import dev.rondo.server.engine.HeapMeter;
+import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.persistence.Storage;
@@ -80,19 +80,19 @@ final class StopSequence {
         this.runtime = core.runtime;
         this.config = core.config;
         this.directory = core.setup.directory();
-        this.scripts = core.scripts;
+        this.scripts = core.engine.scripts();
         this.storage = core.storage;
         this.listener = ports.listener();
         this.console = ports.console();
         this.monitoring = ports.monitoring();
         this.form = form;
-        this.housekeeping = core.housekeeping;
+        this.housekeeping = core.engine.housekeeping();
         this.slowReplies = slowReplies;
         this.backups = backups;
         this.replicaOf = replicaOf;
-        this.heap = core.heap;
+        this.heap = core.engine.heap();
         this.heapWatch = new HeapWatch(runtime, core.databases.memory(), this::stopOutOfHeap);
-        this.watchdog = core.watchdog;
+        this.watchdog = core.engine.watchdog();
         this.departure = new Departure(runtime, this::close);
         this.outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
         this.outOfHeapSteps = steps(0, /* isCrash= */ true).toArray(Runnable[]::new);
@@ -111,7 +111,8 @@ final class StopSequence {
     }
 
     /** Why the node has stopped by itself, as a sentence; null if it has not. */
-    @Nullable String reason() {
+    @Nullable
+    String reason() {
         return stopReason;
     }
 
@@ -176,7 +177,8 @@ final class StopSequence {
         restartRefusal = refusal;
     }
 
-    @Nullable String restartRefusal() {
+    @Nullable
+    String restartRefusal() {
         return restartRefusal.get();
     }
 

@@ -2,7 +2,6 @@ package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.backup.node.BackupCluster;
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
-import dev.rondo.server.bootstrap.directives.ConfiguredUsers;
 import dev.rondo.server.cluster.Replicator;
 import dev.rondo.server.cluster.commands.StreamTracker;
 import dev.rondo.server.cluster.commands.WriteTracker;
@@ -11,6 +10,8 @@ import dev.rondo.server.cluster.stream.StreamCluster;
 import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.engine.ConfiguredUsers;
+import dev.rondo.server.engine.Housekeeping;
 
 /** A sharded node in commit mode {@code async} or {@code replica}: streams to the next replicas, and perhaps an AOF. */
 final class StreamShardedNode extends ShardedNode {
@@ -63,12 +64,17 @@ final class StreamShardedNode extends ShardedNode {
     @Override
     public void startTasks() {
         super.startTasks();
-        core.housekeeping.every(
-                PeriodicTasks.TICK_MS,
-                () -> streams.diskWatch().tick(core.storage.aof().failure(), core.runtime.nanoTime()));
-        core.housekeeping.every(
-                DISK_CHECK_MS,
-                () -> streams.diskCapacity()
-                        .measure(config.get(Config.APPEND_ONLY) ? config.dir() : null, core.databases.memory()));
+        core.engine
+                .housekeeping()
+                .every(
+                        Housekeeping.TICK_MS,
+                        () -> streams.diskWatch().tick(core.storage.aof().failure(), core.runtime.nanoTime()));
+        core.engine
+                .housekeeping()
+                .every(
+                        DISK_CHECK_MS,
+                        () -> streams.diskCapacity()
+                                .measure(
+                                        config.get(Config.APPEND_ONLY) ? config.dir() : null, core.databases.memory()));
     }
 }

@@ -8,11 +8,13 @@ import dev.rondo.server.LocalCluster;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.resp.Ascii;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What the clients of a cluster node see at the end of its orderly stop. */
 @Timeout(120)
+@Tag("slow")
 class LastRepliesTest {
     /** A client that gets no reply repeats its request, and then the request runs twice. */
     @Test

@@ -14,6 +14,7 @@ import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.GroupRole;
+import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.aof.AofCommits;
 import dev.rondo.server.persistence.aof.AofJournal;
@@ -207,7 +208,23 @@ public final class Storage implements StorageState {
         aof.follow();
     }
 
-    /** Called ten times a second. */
+    @Override
+    public long aofBufferBytes() {
+        return aof.unwrittenBytes();
+    }
+
+    @Override
+    public void writeInfo(InfoText text) {
+        PersistenceInfo.write(this, databases.memory().snapshotBudget(), text);
+    }
+
+    @Override
+    public void resetStats() {
+        snapshots.resetStarts();
+        aof.rewrites().resetStarts();
+    }
+
+    @Override
     public void tick() {
         databases.memory().snapshotBudget().tick();
         snapshots.tick();
@@ -448,7 +465,12 @@ public final class Storage implements StorageState {
         lastSnapshot = LastSnapshot.ALWAYS;
     }
 
-    /** Decides that {@link #close} does not save the keys. */
+    @Override
+    public void saveLast() throws IOException {
+        snapshots.saveLast();
+    }
+
+    @Override
     public void endWithoutSaving() {
         lastSnapshot = LastSnapshot.NEVER;
     }

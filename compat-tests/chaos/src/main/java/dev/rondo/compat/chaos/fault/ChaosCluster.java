@@ -15,7 +15,7 @@ import dev.rondo.compat.testkit.SlotOwners;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.bootstrap.process.FreePorts;
+import dev.rondo.server.net.FreePorts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

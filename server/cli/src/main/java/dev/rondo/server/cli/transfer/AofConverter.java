@@ -1,8 +1,8 @@
 package dev.rondo.server.cli.transfer;
 
-import dev.rondo.server.bootstrap.process.FreePorts;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.keyspace.StoredKey;
+import dev.rondo.server.net.FreePorts;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.persistence.aof.file.AofDirectory;

@@ -3,7 +3,7 @@ package dev.rondo.server.modules.array;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.modules.CommandTester;
+import dev.rondo.server.command.CommandTester;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

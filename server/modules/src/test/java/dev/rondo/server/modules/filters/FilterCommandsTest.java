@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.rondo.server.command.CommandTester;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.command.TypeDefinition;
 import dev.rondo.server.datatype.DataType;
 import dev.rondo.server.datatype.DataTypes;
-import dev.rondo.server.modules.CommandTester;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.command.CommandTester;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.datatype.Value;
 import dev.rondo.server.encoding.MurmurHash;
-import dev.rondo.server.modules.CommandTester;
 import dev.rondo.server.rdb.ModuleId;
 import dev.rondo.server.rdb.ModuleWriter;
 import dev.rondo.server.rdb.RdbFormatException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.rondo.server.modules.CommandTester;
+import dev.rondo.server.command.CommandTester;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
+import dev.rondo.server.command.CommandTester;
 import dev.rondo.server.command.Errors;
-import dev.rondo.server.modules.CommandTester;
 import dev.rondo.server.resp.Ascii;
 import java.lang.management.ManagementFactory;
 import java.util.List;

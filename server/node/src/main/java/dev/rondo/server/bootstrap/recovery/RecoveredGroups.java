@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.acl.CommandCatalog;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.bootstrap.Commands;
 import dev.rondo.server.command.CommandSpec;
@@ -17,7 +18,6 @@ import dev.rondo.server.consensus.data.GroupReplica;
 import dev.rondo.server.consensus.data.SlotRange;
 import dev.rondo.server.consensus.data.WholeKeyspace;
 import dev.rondo.server.consensus.transaction.TransactionRecovery;
-import dev.rondo.server.dispatch.replay.Replayer;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
@@ -28,6 +28,7 @@ import dev.rondo.server.keyspace.SlotPosition;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.psync.ReplicaOf;
 import dev.rondo.server.rdb.RdbFileWriter;
+import dev.rondo.server.replay.Replayer;
 import dev.rondo.server.request.BorrowedValue;
 import dev.rondo.server.scripting.ScriptCache;
 import java.io.IOException;
@@ -102,7 +103,7 @@ final class RecoveredGroups {
         databases = form == Form.SHARDED
                 ? Databases.sharded(runtime, 1, AllTypes.TYPES)
                 : new Databases(runtime, StoredKey.MAX_DATABASES, Slot.Role.PRIMARY, AllTypes.TYPES);
-        replayer = new Replayer(databases, () -> commands, new CommandStats(Commands.MAX_COMMANDS));
+        replayer = new Replayer(databases, () -> commands, new CommandStats(CommandCatalog.MAX_COMMANDS));
         loaded = null;
     }
 

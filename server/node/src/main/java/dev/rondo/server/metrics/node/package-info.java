@@ -1,3 +1,3 @@
-/** The sections of INFO and the Prometheus metrics about the node as a whole. */
+/** The Prometheus metrics about the node as a whole. */
 @org.jspecify.annotations.NullMarked
 package dev.rondo.server.metrics.node;

@@ -11,6 +11,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a node makes of the directives for its bus's secret. 192.0.2.1 is reserved for documentation. */
@@ -57,6 +58,7 @@ class BusSecretTest {
     }
 
     @Test
+    @Tag("slow")
     void anOldSecretIsOneThatAnotherReplaces() throws Exception {
         assertEquals(
                 ClusterSecurity.of("rondo", NEW, OLD).hello(),

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** COMMAND and its subcommands, in both protocols. */
@@ -127,6 +128,7 @@ class IntrospectionCommandsTest {
 
     /** There are more commands in a cluster: those for the gateways of other nodes. */
     @Test
+    @Tag("slow")
     void thatIsTrueInAClusterToo() {
         try (PlainNode ofCluster = new PlainNode(PlainNode.clusterOfOne())) {
             assertDocumented(ofCluster.connect());

@@ -11,7 +11,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.Agent;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.ManualRuntime;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -110,10 +109,10 @@ class PeerStreamTest {
             peer.stream.complete(stream);
             stream.start();
             stream.append(record(new byte[100]));
-            await().atMost(Duration.ofSeconds(20)).until(() -> peer.received > 0);
+            await().until(() -> peer.received > 0);
             peer.acknowledging = true; // the word of what it has is lost
             nanos.addAndGet(1_000_000_001);
-            await().atMost(Duration.ofSeconds(20)).until(() -> stream.backlog() == 0);
+            await().until(() -> stream.backlog() == 0);
             assertEquals(1, peer.records.size());
         }
     }
@@ -209,7 +208,7 @@ class PeerStreamTest {
                 sent.add(content);
                 stream.append(record(content));
             }
-            await().atMost(Duration.ofSeconds(20)).until(() -> stream.backlog() == 0);
+            await().until(() -> stream.backlog() == 0);
         }
         assertEquals(sent.size(), peer.records.size());
         for (int i = 0; i < sent.size(); i++) {
@@ -226,15 +225,14 @@ class PeerStreamTest {
             for (int i = 0; i < 300; i++) {
                 stream.append(record(content));
             }
-            await().atMost(Duration.ofSeconds(20))
-                    .until(() -> peer.received
-                            >= StreamSettings.of(NodeRuntime.system()).unacknowledgedBytes());
+            await().until(() ->
+                    peer.received >= StreamSettings.of(NodeRuntime.system()).unacknowledgedBytes());
             assertTrue(peer.received
                     < StreamSettings.of(NodeRuntime.system()).unacknowledgedBytes()
                             + 2L * StreamSettings.of(NodeRuntime.system()).messageBytes());
             peer.acknowledging = true;
             stream.acknowledge(peer.received);
-            await().atMost(Duration.ofSeconds(20)).until(() -> stream.backlog() == 0);
+            await().until(() -> stream.backlog() == 0);
             assertEquals(300, peer.records.size());
         }
     }
@@ -250,7 +248,7 @@ class PeerStreamTest {
                 stream.append(record(content));
             }
             stream.acknowledge(peer.received);
-            await().atMost(Duration.ofSeconds(20)).until(() -> !breaks.isEmpty());
+            await().until(() -> !breaks.isEmpty());
             assertTrue(stream.isClosed());
             stream.append(record(content));
             assertEquals(1, breaks.size());
@@ -269,7 +267,7 @@ class PeerStreamTest {
             }
             peer.acknowledging = true;
             stream.acknowledge(peer.received);
-            await().atMost(Duration.ofSeconds(20)).until(() -> stream.backlog() == 0 || !breaks.isEmpty());
+            await().until(() -> stream.backlog() == 0 || !breaks.isEmpty());
             assertEquals(List.of(), breaks);
             assertEquals(101, peer.records.size());
         }
@@ -284,7 +282,7 @@ class PeerStreamTest {
             stream.append(record(new byte[20 << 20]));
             stream.append(record(new byte[20 << 20]));
             stream.acknowledge(peer.received);
-            await().atMost(Duration.ofSeconds(20)).until(() -> !breaks.isEmpty());
+            await().until(() -> !breaks.isEmpty());
         }
     }
 
@@ -296,7 +294,7 @@ class PeerStreamTest {
         try (PeerStream stream = open(peer, LIMIT_BYTES, breaks)) {
             assertFalse(stream.isClosed());
             stream.append(record(new byte[10]));
-            await().atMost(Duration.ofSeconds(20)).until(() -> breaks.size() == 1);
+            await().until(() -> breaks.size() == 1);
         }
     }
 

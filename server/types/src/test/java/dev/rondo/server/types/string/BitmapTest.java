@@ -12,6 +12,7 @@ import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bitmaps against a model that looks at one bit after the other. */
@@ -102,6 +103,7 @@ class BitmapTest {
     }
 
     @Test
+    @Tag("slow")
     void offsetsBeyondTwoToThe31AreNoProblem() {
         byte[] bytes = new byte[(1 << 28) + 1];
         long index = 8L * bytes.length - 1;

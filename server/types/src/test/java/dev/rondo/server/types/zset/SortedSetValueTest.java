@@ -23,6 +23,7 @@ import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SortedSetValueTest {
@@ -192,6 +193,7 @@ class SortedSetValueTest {
     }
 
     @Test
+    @Tag("slow")
     void everyOperationOnAMillionMembersTakesFewSteps() {
         int size = 1_000_000;
         int most = 150; // log2 of a million is 20; at most 10 for each of 5 levels, three times where a score changes

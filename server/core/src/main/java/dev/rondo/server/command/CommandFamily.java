@@ -26,4 +26,18 @@ public interface CommandFamily {
         }
         return all;
     }
+
+    /** The commands of some families. Each knows the module that it belongs to. */
+    static List<CommandSpec> commandsOf(List<CommandFamily> families) {
+        List<CommandSpec> all = new ArrayList<>();
+        for (CommandFamily family : families) {
+            List<CommandSpec> commands = family.commands();
+            RedisModule module = family.module();
+            if (module != null) {
+                commands.forEach(spec -> spec.belongsTo(module));
+            }
+            all.addAll(commands);
+        }
+        return all;
+    }
 }

@@ -2,18 +2,19 @@ package dev.rondo.server.encoding;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.ProcessorTimeout;
 import dev.rondo.server.resp.Ascii;
-import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Chars;
 import net.jqwik.api.constraints.StringLength;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -113,12 +114,12 @@ class GlobTest {
     }
 
     @Test
+    @ProcessorTimeout(seconds = 5)
+    @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void hostilePatternsAreNotSlow() {
         byte[] pattern = Ascii.bytes("a*".repeat(1000) + "b");
         byte[] text = Ascii.bytes("a".repeat(20_000));
-        assertTimeoutPreemptively(
-                Duration.ofSeconds(5),
-                () -> assertEquals(false, Glob.of(pattern).matches(text)));
+        assertEquals(false, Glob.of(pattern).matches(text));
     }
 
     @Property(tries = 500)

@@ -13,6 +13,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import net.jqwik.api.constraints.LongRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -186,6 +187,7 @@ class ScoreTextTest {
      * less, one in 12,000 with two. How many of these numbers do is fixed.
      */
     @Test
+    @Tag("slow")
     void hardlyAnyTextOfADoubleIsLongerThanItMustBe() {
         Random random = new Random(1);
         int[] digitsTooMany = new int[5];

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -44,6 +45,7 @@ class HitRateTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void policiesAreCloseToTheirExactModelsAndS3FifoBeatsLru(Load load) {
         int[] requests = requests(load);
         double lru = hitPercent(requests, cache(ALLKEYS_LRU));

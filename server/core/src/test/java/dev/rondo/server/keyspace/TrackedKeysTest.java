@@ -3,13 +3,13 @@ package dev.rondo.server.keyspace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ProcessorTimeout;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -170,7 +170,7 @@ class TrackedKeysTest {
 
     /** A visit of all slots for each eviction would take minutes. */
     @Test
-    @Timeout(20)
+    @ProcessorTimeout(seconds = 20)
     void anEvictionGoesStraightToASlotWithTrackedKeys() {
         Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, DataTypes.STRINGS_ONLY);
         databases.tracking().maxKeys(1000);

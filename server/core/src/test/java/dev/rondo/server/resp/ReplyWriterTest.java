@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.ProcessorTimeout;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,7 +16,6 @@ import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Every kind of reply in RESP2 and RESP3. */
 class ReplyWriterTest {
@@ -103,7 +103,7 @@ class ReplyWriterTest {
 
     /** A visit of all references for each header would take minutes. */
     @Test
-    @Timeout(20)
+    @ProcessorTimeout(seconds = 20)
     void aLateHeaderDoesNotVisitTheReferencesBeforeIt() {
         ReplyWriter writer = ReplyWriter.referring(1);
         byte[] large = new byte[ReplyWriter.LARGE_BYTES];

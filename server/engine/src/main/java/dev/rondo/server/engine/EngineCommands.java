@@ -2,7 +2,6 @@ package dev.rondo.server.engine;
 
 import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
-import dev.rondo.server.command.RedisModule;
 import dev.rondo.server.command.admin.AclCommands;
 import dev.rondo.server.command.admin.ConfigCommands;
 import dev.rondo.server.command.admin.DebugCommands;
@@ -29,15 +28,7 @@ public final class EngineCommands {
 
     /** The commands of some families, and those of transactions. */
     public static List<CommandSpec> ofData(List<CommandFamily> families) {
-        List<CommandSpec> all = new ArrayList<>();
-        for (CommandFamily family : families) {
-            List<CommandSpec> commands = family.commands();
-            RedisModule module = family.module();
-            if (module != null) {
-                commands.forEach(spec -> spec.belongsTo(module));
-            }
-            all.addAll(commands);
-        }
+        List<CommandSpec> all = new ArrayList<>(CommandFamily.commandsOf(families));
         all.addAll(TransactionCommands.commands());
         return all;
     }

@@ -2,6 +2,7 @@ package dev.rondo.server.acl;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.rondo.server.ProcessorTimeout;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.resp.Ascii;
@@ -10,12 +11,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The ACL sees the same keys in short and long requests. A search for each key would take minutes in the longest. */
-@Timeout(20)
+@ProcessorTimeout(seconds = 20)
 class KeyAccessesTest {
     private final CommandTable table = new CommandTable(DataCommands.classic());
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ProcessorTimeout;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.scripting.FunctionLibraries.Restoring;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -73,7 +73,7 @@ class FunctionLibrariesTest {
 
     /** With a pass over all libraries for each change, this takes many minutes. */
     @Test
-    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    @ProcessorTimeout(seconds = 60)
     @Tag("slow")
     void aChangeDoesNotVisitTheOtherLibraries() throws ScriptException {
         int count = 15_000;

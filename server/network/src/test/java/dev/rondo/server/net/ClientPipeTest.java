@@ -34,11 +34,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A pipe between a real socket and a stream of a real link. The test plays the node at the other end. */
 @Timeout(60)
+@Tag("slow")
 class ClientPipeTest {
     private static final ListenerSettings SETTINGS =
             new ListenerSettings(List.of("127.0.0.1"), 0, 511, 8, 1, 1 << 20, 1 << 20, 0);

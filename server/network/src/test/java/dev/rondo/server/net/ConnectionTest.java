@@ -24,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections under pressure: slow readers, suspended requests, half-closed sockets, many at once. */
@@ -161,6 +162,7 @@ class ConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void manyClientsThatDoNotReadOneLargeValueTakeHardlyAnyMemory() {
         assertEquals("hello", connect().call("echo", "hello"));
         long before = directBytes();
@@ -334,6 +336,7 @@ class ConnectionTest {
 
     /** As many replies as this need not all arrive (Redis drops what the socket does not take), but it must end. */
     @Test
+    @Tag("slow")
     void aHalfClosedClientWithALargeBacklogIsClosedInTheEnd() {
         WireClient client = connect();
         client.sendRaw(times(300, WireClient.request("fill", "100000")));
@@ -483,6 +486,7 @@ class ConnectionTest {
     }
 
     @Test
+    @Tag("slow")
     void connectionsComeAndGoWithoutLeavingAnythingBehind() {
         for (int round = 0; round < 20; round++) {
             List<WireClient> some = new ArrayList<>();

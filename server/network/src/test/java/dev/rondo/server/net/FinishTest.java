@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,7 @@ class FinishTest {
     }
 
     @Test
+    @Tag("slow")
     void aClientWithTlsCanFinishWritingToo(@TempDir Path folder) throws IOException, TlsException {
         stop();
         TestAuthority authority = new TestAuthority(folder).sign("server");

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -114,6 +115,7 @@ class SmallRequestsTest {
 
     @ParameterizedTest
     @CsvSource({"462,10", "9000,5"}) // the socket's queue gets only about 64 KB
+    @Tag("slow")
     void shortRepliesStayWholeAndInOrderWhenTheSocketIsFull(int replyBytes, int queuedReplies) {
         WireClient client = connect();
         client.call("echo", "hello");

@@ -23,10 +23,12 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that never finish their handshake. */
+@Tag("slow")
 class TlsAcceptorTest {
     private final NetworkStats stats = new NetworkStats();
     private TlsAcceptor entrance;

@@ -43,9 +43,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLProtocolException;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Who gets a connection, and what the others can do. */
+@Tag("slow")
 class TransportHandshakeTest {
     private final TestNodes nodes = new TestNodes();
     private final EventLoopGroup loops = Sockets.system().newLoops("test", 1);

@@ -1,5 +1,6 @@
 package dev.rondo.server.types;
 
+import dev.rondo.server.command.CommandFamily;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.command.CommandTester;
@@ -18,8 +19,8 @@ public final class DataCommands {
     public static List<CommandSpec> with(List<TypeDefinition<?>> further) {
         List<TypeDefinition<?>> types = new ArrayList<>(BuiltIns.DEFINITIONS);
         types.addAll(further);
-        List<CommandSpec> all = new ArrayList<>();
-        BuiltIns.families(types, () -> MAX_STRING_BYTES).forEach(family -> all.addAll(family.commands()));
+        List<CommandSpec> all =
+                new ArrayList<>(CommandFamily.commandsOf(BuiltIns.families(types, () -> MAX_STRING_BYTES)));
         all.add(CommandSpec.command("rondo", -2)
                 .subcommands(PieceCommands.subcommands().toArray(CommandSpec[]::new))
                 .container());

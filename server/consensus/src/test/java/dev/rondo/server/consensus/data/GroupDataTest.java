@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +116,7 @@ class GroupDataTest {
         "SHARDED, raft, FLUSHDB, 2",
         "SHARDED, raft, APPEND large x, 1"
     })
+    @Tag("slow")
     void aLostFlushNeedsTheCheckpointAndALargeKeyDoesNot(Form form, String mode, String lost, int loads) {
         Node old = start(form, mode);
         old.run(0, "SETRANGE large " + (lost.startsWith("FLUSH") ? 0 : 17 << 20) + " x");
@@ -254,6 +256,7 @@ class GroupDataTest {
     @ParameterizedTest
     @EnumSource(names = {"REPLICATED", "SHARDED"})
     @UnexplainedRepairs.Expected
+    @Tag("slow")
     void allNodesAlsoAgreeIfSomeEffectsFail(Form form) {
         runAtRandom(form, true);
         group.nodes.forEach(node -> assertTrue(node.info("raft_keys_repaired") > 0));

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
@@ -113,6 +114,7 @@ class RepairTest {
         "ZADD large 1 %d%s, ZPOPMIN %s",
         "XADD large * %d %s, XADD %s * a b"
     })
+    @Tag("slow")
     void aLargeValueArrivesInPiecesWhileClientsChangeAndRenameIt(String fill, String change) {
         for (int i = 0; i < 200; i++) {
             primary.run(0, fill.formatted(i, "x".repeat(50_000)));
@@ -132,6 +134,7 @@ class RepairTest {
     }
 
     @Test
+    @Tag("slow")
     void clientsWaitForARepairBeforeTheirWritesOverflowTheReplicas() {
         primary.run(0, "SETRANGE large " + (30 << 20) + " x");
         group.heal();
@@ -288,6 +291,7 @@ class RepairTest {
     }
 
     @Test
+    @Tag("slow")
     void theScrubGoesThroughALargeSlotInSteps() {
         for (int i = 0; i < 5000; i++) {
             primary.run(0, "SET {tag}" + i + " x");

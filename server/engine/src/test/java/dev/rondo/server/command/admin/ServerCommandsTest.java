@@ -33,9 +33,10 @@ class ServerCommandsTest {
 
     @Test
     void timeIsNow() {
+        long beforeMs = System.currentTimeMillis();
         List<?> time = (List<?>) client.call("TIME");
         long ms = Long.parseLong((String) time.get(0)) * 1000 + Long.parseLong((String) time.get(1)) / 1000;
-        assertTrue(Math.abs(System.currentTimeMillis() - ms) < 5000);
+        assertTrue(beforeMs <= ms && ms <= System.currentTimeMillis());
     }
 
     @Test

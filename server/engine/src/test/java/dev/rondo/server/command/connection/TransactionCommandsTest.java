@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.rondo.server.PlainEngine;
+import dev.rondo.server.ProcessorTimeout;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.WireClient.Err;
 import dev.rondo.server.client.session.Transaction;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -199,7 +199,7 @@ class TransactionCommandsTest {
 
     /** Clearing the buckets of the large watch for each small one would take minutes. */
     @Test
-    @Timeout(20)
+    @ProcessorTimeout(seconds = 20)
     void aLargeWatchDoesNotSlowDownLaterOnes() {
         Transaction transaction = new Transaction(() -> {});
         Slot slot = Locked.slot(0);

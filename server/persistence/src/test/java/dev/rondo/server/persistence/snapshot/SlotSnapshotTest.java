@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -146,6 +147,7 @@ class SlotSnapshotTest {
     }
 
     @Test
+    @Tag("slow")
     void eachKeyIsWrittenOnceWhileTheTableGrowsAndShrinks() throws Exception {
         add(0, KEYS, 50);
         SplittableRandom random = new SplittableRandom(1);

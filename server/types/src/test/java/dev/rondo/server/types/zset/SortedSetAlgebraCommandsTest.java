@@ -3,6 +3,7 @@ package dev.rondo.server.types.zset;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.ProcessorTimeout;
 import dev.rondo.server.command.CommandRunner;
 import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.keyspace.Databases;
@@ -11,10 +12,9 @@ import dev.rondo.server.types.BuiltIns;
 import dev.rondo.server.types.DataCommands;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** What intersections and differences may cost. The sizes are such that the plain algorithms would take minutes. */
-@Timeout(20)
+@ProcessorTimeout(seconds = 20)
 @Tag("slow")
 class SortedSetAlgebraCommandsTest {
     private static final int MEMBERS = 100_000;

@@ -25,9 +25,11 @@ import java.util.concurrent.FutureTask;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.Util;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the bus does with peers that are slow, silent or newer. */
+@Tag("slow")
 class BusConnectionsTest extends BusFixture {
 
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();

@@ -8,7 +8,6 @@ import dev.rondo.membership.placement.Samples;
 import dev.rondo.membership.placement.report.SlotInventory;
 import dev.rondo.membership.placement.report.SlotReport;
 import dev.rondo.membership.placement.table.SlotTable;
-import dev.rondo.membership.proto.Hello;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.membership.security.HelloCodec;
 import java.io.IOException;
@@ -16,6 +15,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import net.jqwik.api.Arbitraries;
@@ -29,8 +29,9 @@ class BusParsersTest {
 
     private static final int TRIES = 2000;
     private static final long MAX_NS = TimeUnit.SECONDS.toNanos(2);
-    private static final Hello HELLO =
-            ClusterSecurity.of("rondo", "the secret of the nodes").hello();
+    private static final byte[] HELLO = HelloCodec.encode(
+            ClusterSecurity.of("rondo", "the secret of the nodes").hello());
+    private static final List<byte[]> CONTROL_MESSAGES = controlMessages();
 
     private interface Parser {
         void parse(byte[] bytes) throws IOException;
@@ -95,26 +96,24 @@ class BusParsersTest {
 
     @Property(tries = TRIES)
     void damagedHellosDoNoHarm(@ForAll("changes") long seed) {
-        bear(BusParsers::hello, changed(HelloCodec.encode(HELLO), seed));
+        bear(BusParsers::hello, changed(HELLO, seed));
     }
 
     @Property(tries = TRIES / 4)
     void damagedControlMessagesDoNoHarm(@ForAll("changes") long seed) {
+        CONTROL_MESSAGES.forEach(good -> bear(BusParsers::control, changed(good, seed)));
+    }
+
+    private static List<byte[]> controlMessages() {
         Member member = Samples.member(1);
         SlotTable table = SlotTable.ofOne(1, member);
         BitSet slots = new BitSet();
         slots.set(5, 900);
         SlotReport report = new SlotReport(member, 1, table, SlotInventory.of(slots, new BitSet(), slot -> slot));
-        bear(BusParsers::control, changed(ControlCodec.table(1, table).toByteArray(), seed));
-        bear(
-                BusParsers::control,
-                changed(
-                        ControlCodec.report(new ControlCodec.Report(1, 2, report))
-                                .toByteArray(),
-                        seed));
-        ControlCodec.MembershipStatus membershipStatus = new ControlCodec.MembershipStatus(true, 1, true, 1, table);
-        bear(
-                BusParsers::control,
-                changed(ControlCodec.membershipStatus(membershipStatus).toByteArray(), seed));
+        ControlCodec.MembershipStatus status = new ControlCodec.MembershipStatus(true, 1, true, 1, table);
+        return List.of(
+                ControlCodec.table(1, table).toByteArray(),
+                ControlCodec.report(new ControlCodec.Report(1, 2, report)).toByteArray(),
+                ControlCodec.membershipStatus(status).toByteArray());
     }
 }

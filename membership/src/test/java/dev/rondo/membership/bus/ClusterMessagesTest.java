@@ -8,11 +8,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Listeners that fail, and what is kept for former members. */
 @Timeout(180)
+@Tag("slow")
 class ClusterMessagesTest {
 
     private final LocalCluster cluster = new LocalCluster();

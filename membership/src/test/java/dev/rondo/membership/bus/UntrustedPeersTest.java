@@ -31,11 +31,13 @@ import org.jgroups.protocols.UnicastHeader;
 import org.jgroups.protocols.pbcast.GMS;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What somebody can do who reaches the ports of a running bus, and knows all of it but the secret. */
+@Tag("slow")
 class UntrustedPeersTest extends BusFixture {
 
     private static final short MEMBERSHIP = ClassConfigurator.getProtocolId(GMS.class);

@@ -44,6 +44,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("slow")
     void aFailingSeedPrintsTheCommandThatRepeatsIt() {
         Run many = simulate(DEAF_REPLICAS, "--from 1 --seeds 1 --form sharded --mode replica --nodes 3");
         assertEquals(1, many.exitCode, many.output);

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HashRingTest {
@@ -120,6 +121,7 @@ class HashRingTest {
 
     /** Times are compared with each other, because machines differ. */
     @Test
+    @Tag("slow")
     void theWorkGrowsNoFasterThanTheNumberOfMembers() {
         leastTimeOfAJoin(200, 1); // the JVM compiles
         long ofFew = leastTimeOfAJoin(20, 1);
@@ -151,6 +153,7 @@ class HashRingTest {
     // ---- properties --------------------------------------------------------------------------------------------
 
     @Property(tries = 12)
+    @net.jqwik.api.Tag("slow")
     void anyHistoryOfJoinsAndLeavesKeepsEveryRule(
             @ForAll @IntRange(min = 1, max = 200) int pool,
             @ForAll @IntRange(max = 3) int replicas,
@@ -212,6 +215,7 @@ class HashRingTest {
     }
 
     @Property(tries = 12)
+    @net.jqwik.api.Tag("slow")
     void anyScatteredStartIsBalanced(
             @ForAll @IntRange(min = 1, max = 30) int nodes,
             @ForAll @IntRange(max = 3) int replicas,
@@ -253,8 +257,12 @@ class HashRingTest {
         Map<NodeId, Member> byId = live.stream().collect(Collectors.toMap(Member::id, m -> m));
         int copies = Math.min(replicas, live.size() - 1);
         int zones = (int) live.stream().map(Member::zone).distinct().count();
+        Set<List<NodeId>> checked = new HashSet<>();
         for (int slot = 0; slot < SLOTS; slot++) {
             List<NodeId> owners = assignment.owners(slot);
+            if (!checked.add(owners)) {
+                continue;
+            }
             assertEquals(copies + 1, owners.size());
             assertEquals(copies + 1, new HashSet<>(owners).size());
             Set<String> ownerZones = new HashSet<>();

@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -72,6 +73,7 @@ class RaftSimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void randomSchedulesNoticeAVoterThatHasLostEntries() {
         Set<Rule> rules = EnumSet.complementOf(EnumSet.of(Rule.DISTRUST_RECOVERING_VOTERS));
         assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, IN_MEMORY, rules, Set.of())));
@@ -88,6 +90,7 @@ class RaftSimulationTest {
                 "READ_AFTER_FIRST_COMMIT",
                 "ROLL_BACK_CHANGES"
             })
+    @Tag("slow")
     void randomSchedulesNoticeTheAbsenceOfARule(Rule rule) {
         Set<Rule> rules = EnumSet.complementOf(EnumSet.of(rule));
         assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, SYNCED, rules, Set.of())));
@@ -95,6 +98,7 @@ class RaftSimulationTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NO_FSYNC", "SAME_IDENTITY_WITHOUT_DISK", "SAME_IDENTITY_AFTER_LEAVING"})
+    @Tag("slow")
     void randomSchedulesNoticeAMistakeOfTheCaller(Mistake mistake) {
         assertTrue(LongStream.range(1, MAX_SEARCH).anyMatch(seed -> fails(seed, SYNCED, ALL, Set.of(mistake))));
     }

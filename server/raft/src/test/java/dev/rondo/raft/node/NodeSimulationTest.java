@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -73,6 +74,7 @@ class NodeSimulationTest {
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
             names = {"CONFIRM_READS", "CONFIRM_EARLIER_READS"})
+    @Tag("slow")
     void theAbsenceOfAnInvariantIsNoticed(NodeInvariant invariant) {
         Set<NodeInvariant> others = EnumSet.complementOf(EnumSet.of(invariant));
         assertTrue(isNoticed("without " + invariant, others, Set.of()));
@@ -80,6 +82,7 @@ class NodeSimulationTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("slow")
     void theMistakeOfAMachineIsNoticed(ListMachine.Mistake mistake) {
         assertTrue(isNoticed("with " + mistake, ALL, Set.of(mistake)));
     }

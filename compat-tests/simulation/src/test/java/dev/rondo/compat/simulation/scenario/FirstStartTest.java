@@ -8,6 +8,7 @@ import dev.rondo.compat.checks.cluster.Form;
 import dev.rondo.compat.checks.cluster.Mode;
 import dev.rondo.compat.simulation.cluster.Machine;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ class FirstStartTest {
     final Scenario scenario = new Scenario();
 
     @Test
+    @Tag("slow")
     void nodesThatHaveOnlyTheirSeedsInCommonFoundOneCluster() {
         Cluster cluster = scenario.start(Form.SHARDED, Mode.ASYNC, 16, "appendonly yes");
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class GatewayMovesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ASYNC", "RAFT"})
+    @Tag("slow")
     void eachKeyCountsOnceWhileANodeJoinsAndLeaves(Mode mode) {
         start(mode);
         List<String> sorted = KEYS.stream().sorted().toList();

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -34,6 +35,7 @@ class RaftMembersTest {
     final Scenario scenario = new Scenario();
 
     @Test
+    @Tag("slow")
     void votersFollowReplicasAndZonesSoThatAZoneCanDie() {
         Cluster cluster = scenario.sharded(Mode.RAFT, 5, "replicas 4");
         Machine last = cluster.node(4);
@@ -85,6 +87,7 @@ class RaftMembersTest {
     }
 
     @Test
+    @Tag("slow")
     void aReplacementGoesOnAfterARestartOfAllNodes() {
         Cluster cluster = scenario.sharded(Mode.RAFT, 4, "away-timeout 3600");
         Machine emptied = cluster.node(3);

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -109,6 +110,7 @@ class ModuleTypesTest {
 
     @ParameterizedTest
     @CsvSource({"ASYNC, yes", "REPLICA, yes", "RAFT, no"})
+    @Tag("slow")
     void aClusterMovesSavesAndReplicatesTheValuesBehindItsGateway(Mode mode, String appendOnly) throws Exception {
         Cluster cluster = scenario.withShortLogs()
                 .sharded(

@@ -27,6 +27,7 @@ import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -142,6 +143,7 @@ class StalledLinksTest {
         "SHARDED, RAFT, 16000, 20000",
         "SHARDED, RAFT, 16000, 100000"
     })
+    @Tag("slow")
     void itDoesNotLeadAgainWhileTheFaultLasts(Form form, Mode mode, int maxBytes, int valueBytes) {
         Machine old = start(form, mode);
         String value = "x".repeat(valueBytes);

@@ -14,6 +14,7 @@ import dev.rondo.compat.simulation.scenario.Scenario;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -98,6 +99,7 @@ class BrokenLinksTest {
      * epoch, so the story is played several times.
      */
     @Test
+    @Tag("slow")
     void aLateTableOfTheOtherSideTakesNoSlotFromItsPrimary() {
         for (int round = 0; round < 12; round++) {
             Machine alone = others.get(round % 2);

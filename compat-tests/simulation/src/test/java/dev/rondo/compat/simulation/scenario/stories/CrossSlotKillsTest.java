@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -111,6 +112,7 @@ class CrossSlotKillsTest {
 
     /** A node that is cut off or frozen still believes that it leads, and its messages arrive long after their time. */
     @Test
+    @Tag("slow")
     void theTotalIsTheSameInEveryAnswerWithLateMessagesAndOldLeaders() {
         openBank();
         List<Supplier<Runnable>> faults = List.of(

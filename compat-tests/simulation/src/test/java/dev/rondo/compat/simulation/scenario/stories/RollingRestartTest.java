@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +38,7 @@ class RollingRestartTest {
 
     @ParameterizedTest
     @CsvSource({"ASYNC, 1", "REPLICA, 2", "RAFT, 2"})
+    @Tag("slow")
     void aNodeFetchesOnlyWhatItHasMissed(Mode mode, int replicas) {
         Cluster cluster = scenario.sharded(
                 mode,

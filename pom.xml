@@ -74,7 +74,7 @@
     <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <!-- How many classes of unit tests run side by side. Some of them mostly wait. -->
-    <test.forks>3</test.forks>
+    <test.forks>2</test.forks>
     <test.agent />
     <!-- The tags of the tests that are left out. ./rondo test chooses them by its tier, and by what is installed. -->
     <excluded.tags>redis8,valkey,s3,node,python,resp3,applications,spring,browser,helm,haproxy,tools</excluded.tags>
@@ -628,6 +628,51 @@
   </build>
 
   <profiles>
+    <!-- ./rondo test: a property that names no number of tries gets a fifth of those in ./rondo test all. -->
+    <profile>
+      <id>quick</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <systemPropertyVariables>
+                  <jqwik.tries.default>200</jqwik.tries.default>
+                </systemPropertyVariables>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+    <!-- ./rondo test has compiled all classes. Two runs of Maven now use them at the same time, so none may write them. -->
+    <profile>
+      <id>compiled</id>
+      <properties>
+        <enforcer.skip>true</enforcer.skip>
+        <protobuf.skip>true</protobuf.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-resources-plugin</artifactId>
+              <configuration>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <!-- ./rondo lint: the format check and static analysis. -->
     <profile>
       <id>lint</id>

@@ -4,24 +4,29 @@
 log=$root/target/test.log
 job=
 
-# The script of the job: sh -c "$job_script" PID LINT_LOG COMMAND...
-# It ends its process group if the process PID is killed. Unless LINT_LOG is empty, lint runs beside the command, in
-# the time that the tests leave: they often wait. Without the JVM's optimizing compiler it needs less of that time. It
-# leaves the file LINT_LOG.passed.
+# The script of the job: sh -c "$job_script" PID LINT_LOG SIMULATOR_OUTPUT GOALS COMMAND...
+# It runs COMMAND GOALS, and ends its process group if the process PID is killed. Two things can run beside that:
+# * Unless LINT_LOG is empty, lint, in the time that the tests leave: they often wait.
+# * Unless SIMULATOR_OUTPUT is empty, the tests of the simulator.
+# Each of the two leaves the file of its output with the suffix ".passed".
 # shellcheck disable=SC2016
 job_script='
     (while kill -0 "$0"; do sleep 1; done; kill -TERM 0) >/dev/null 2>&1 &
-    lint_log=$1
-    shift
-    [ -n "$lint_log" ] || exec "$@"
-    (
-        export MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}"
-        nice -n 19 mvn -B -ntp ${RONDO_MVN_OPTS:-} -Plint test-compile && : >"$lint_log.passed"
-    ) >"$lint_log" 2>&1 &
-    lint=$!
-    "$@"
+    lint_log=$1 simulator_output=$2 goals=$3 beside=
+    shift 3
+    set -f
+    if [ -n "$lint_log" ]; then
+        (nice -n 19 mvn -B -ntp ${RONDO_MVN_OPTS:-} -Plint test-compile && : >"$lint_log.passed") >"$lint_log" 2>&1 &
+        beside=$!
+    fi
+    if [ -n "$simulator_output" ]; then
+        ("$@" -Pcompiled,simulator -DskipTests -pl compat-tests/simulation -am test &&
+            : >"$simulator_output.passed") >"$simulator_output" 2>&1 &
+        beside="$beside $!"
+    fi
+    "$@" $goals
     status=$?
-    wait "$lint"
+    [ -z "$beside" ] || wait $beside
     exit "$status"
 '
 
@@ -47,27 +52,59 @@ interrupt() {
     exit 130
 }
 
-# Runs Maven as a process group of its own, adds its output to the log, and shows the progress.
-logged_maven() {
-    progress=$root/target/test.fifo
-    rm -f "$progress"
-    mkfifo "$progress"
+# Scripts of sed for the lines of progress.
+show_modules='s/^\[INFO\] Building (Rondo.*) [0-9][^ ]* +\[[0-9]+\/[0-9]+\]$/\1/p'
+show_classes='s/.*\] Tests run: .* Time elapsed: ([0-9]+).* s (<<< )?(FAILURE! )?-- in dev\.rondo\.(.*)/  \3\4, \1 s/p'
+
+# Makes a named pipe. What Maven writes to it goes to a log, and shows as progress: follow PIPE LOG SCRIPT_OF_SED
+follow() {
+    rm -f "$1" "$1.passed"
+    mkfifo "$1"
     # Maven's verdict is dropped. It is "success" also if tests fail, because it was told to go on with the next module.
-    sed -u -E '/^\[INFO\] BUILD (SUCCESS|FAILURE)$/d; /^\[INFO\] .* SUCCESS \[.*\]$/d' <"$progress" | tee -a "$log" |
-        sed -u -n -E 's/^\[INFO\] Building (Rondo.*) [0-9][^ ]* +\[[0-9]+\/[0-9]+\]$/\1/p
-            s/.*\] Tests run: .* Time elapsed: ([0-9]+).* s (<<< )?(FAILURE! )?-- in dev\.rondo\.(.*)/  \3\4, \1 s/p' &
+    sed -u -E '/^\[INFO\] BUILD (SUCCESS|FAILURE)$/d; /^\[INFO\] .* SUCCESS \[.*\]$/d' <"$1" | tee -a "$2" |
+        sed -u -n -E "$3" &
+}
+
+# Runs Maven as a process group of its own, and adds its output to the log:
+# logged_maven SCRIPT_OF_SED LINT_LOG SIMULATOR_OUTPUT GOALS [FLAG OF MAVEN]...
+logged_maven() {
+    output=$root/target/test.fifo
+    follow "$output" "$log" "$1"
+    job_lint=$2 job_simulator=$3 job_goals=$4
+    shift 4
     trap interrupt HUP INT QUIT TERM
     # shellcheck disable=SC2086
-    (cd "$root" && exec setsid sh -c "$job_script" $$ "$lint_log" \
-        mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") >"$progress" 2>&1 &
+    (cd "$root" && exec setsid sh -c "$job_script" $$ "$job_lint" "$job_simulator" "$job_goals" \
+        mvn -B -ntp --fail-at-end -Dstyle.color=never ${RONDO_MVN_OPTS:-} "$@") >"$output" 2>&1 &
     job=$!
     status=0
     wait "$job" || status=$?
     end_job
     wait
     trap - HUP INT QUIT TERM
-    rm -f "$progress"
+    rm -f "$output"
+    [ "$status" -eq 0 ] || record "failed"
     return "$status"
+}
+
+# Builds, and then runs the simulator beside all other tests: run_side_by_side [FLAG OF MAVEN]...
+#
+# The simulator uses all modules, so one Maven would begin with it when their tests are over, also with --threads. And it
+# would need two JVMs to keep two cores busy, of which each compiles the whole node again.
+run_side_by_side() {
+    echo "Building..."
+    logged_maven '' '' '' "--threads 2 -DskipTests -DskipShading $build_goals" "$@" || return 0
+    simulator_output=$root/target/simulator.fifo
+    simulator_log=$root/target/simulator.log
+    : >"$simulator_log"
+    follow "$simulator_output" "$simulator_log" "$show_classes"
+    record "step: $step"
+    logged_maven "$show_modules; $show_classes" "$lint_log" "$simulator_output" "-Pcompiled $goals" "$@" || true
+    record "step: $step"
+    cat "$simulator_log" >>"$log"
+    [ -f "$simulator_output.passed" ] || record "failed"
+    rm -f "$simulator_output" "$simulator_output.passed" "$simulator_log"
+    [ -z "$lint_log" ] || record_lint
 }
 
 # Adds a line for summary.awk to the log. Maven's last line has no end.
@@ -122,7 +159,7 @@ choose_class() {
     pattern=$(echo "$1" | sed 's/#/*#/') # the method may be in a nested class
     goals="-pl $modules -am -Dsurefire.failIfNoSpecifiedTests=false"
     case $name in
-        *Test) goals="$goals -Dtest=$pattern package" ;;
+        *Test) goals="$goals -DskipShading -Dtest=$pattern package" ;;
         *) goals="$goals -Dtest=none -Dit.test=$pattern -Dfailsafe.failIfNoSpecifiedTests=false verify" ;;
     esac
     case $modules:$name in compat-tests/smoke:* | *Test) ;; *) prepare redis ;; esac
@@ -137,18 +174,21 @@ has_tag() {
     (cd "$root" && grep -qF "@Tag(\"$1\")" $files)
 }
 
-# Sets $goals to what builds and runs a tier, and prepares what it needs.
+# Sets $goals to what builds and runs a tier, and prepares what it needs. With $build_goals, see run_side_by_side.
 choose_tier() {
     # shellcheck disable=SC2086
     case $tier in
         '')
-            goals="-pl server/junit,compat-tests/simulation,compat-tests/smoke -am verify"
+            others=server/junit,compat-tests/checks,compat-tests/smoke
+            build_goals="-pl $others,compat-tests/simulation -am package"
+            goals="-DskipShading -pl $others -am verify"
             excluded=slow,redis,$(echo "$optional_tags" | tr ' ' ,)
             record "not run: The format check, static analysis, the slow cluster tests, and all that needs more than a" \
                 "JDK: Redis and Valkey, other clients, applications, the browser, packages. ./rondo test all runs them."
             ;;
         all)
-            goals=verify
+            build_goals=package
+            goals="-pl !compat-tests/simulation verify"
             prepare redis $optional_tags
             record "not run: The soak tests. ./rondo test soak runs them."
             choose_lint
@@ -191,7 +231,7 @@ run_tests() {
     require_maven
     command -v setsid >/dev/null || fail "setsid is missing. The tests need Linux (Debian, Ubuntu: apt-get install util-linux)."
     began=$(date +%s)
-    tier='' class='' lint_log='' excluded=none
+    tier='' class='' build_goals='' lint_log='' excluded=none
     case ${1:-} in all | soak | coverage) tier=$1 && shift ;; esac
     case ${1:--} in -*) ;; *) class=$(echo "$1" | sed -E 's/(Test|IT)\.([a-z])/\1#\2/') && shift ;; esac
     [ -z "$class" ] || find_test_class "${class%%#*}"
@@ -203,10 +243,15 @@ run_tests() {
     remove_outdated_classes
     case $goals in *verify) remove_stale_jars ;; esac
     flags=$(quoted "$@")
-    record "step: ./rondo test${tier:+ $tier}${class:+ $class}$flags"
-    # shellcheck disable=SC2086
-    logged_maven -Dmaven.test.failure.ignore=true "-Dexcluded.tags=$excluded" "$@" $goals || record "failed"
-    [ -z "$lint_log" ] || record_lint
+    step="./rondo test${tier:+ $tier}${class:+ $class}$flags"
+    record "step: $step"
+    set -- -Dmaven.test.failure.ignore=true "-Dexcluded.tags=$excluded" "$@"
+    [ -n "$tier$class" ] || set -- -Pquick "$@"
+    if [ -n "$build_goals" ]; then
+        run_side_by_side "$@"
+    else
+        logged_maven "$show_modules; $show_classes" '' '' "$goals" "$@" || true
+    fi
     awk -v repeat="$repeat" -v flags="$flags" -v seconds="$(($(date +%s) - began))" -v log_file="$log" \
         -f "$root/compat-tests/summary.awk" "$log"
 }

@@ -15,8 +15,8 @@
   <description>Members, the hash ring, the slot table and the cluster bus</description>
 
   <properties>
-    <!-- These tests mostly wait. -->
-    <test.forks>6</test.forks>
+    <!-- The tests of the bus mostly wait. -->
+    <test.forks>4</test.forks>
     <!-- The others compute for long. With the JVM's own thresholds, optimizing would take half of all time. -->
     <test.thresholds>-XX:Tier4InvocationThreshold=500000 -XX:Tier4MinInvocationThreshold=100000 -XX:Tier4CompileThreshold=1000000 -XX:Tier4BackEdgeThreshold=2000000</test.thresholds>
     <test.jvm>-Xmx2g -XX:+UseSerialGC ${test.thresholds} -XX:InlineSmallCode=1000</test.jvm>
@@ -55,4 +55,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- ./rondo test leaves out the tests that wait. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <test.forks>2</test.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -17,7 +17,7 @@
   <properties>
     <!-- The launcher reads the same file, so a seed of a test repeats with ./rondo simulate. -->
     <test.jvm>@${project.basedir}/jvm.options</test.jvm>
-    <test.forks>2</test.forks>
+    <test.forks>1</test.forks>
   </properties>
 
   <dependencies>
@@ -38,4 +38,37 @@
   <build>
     <finalName>rondo-simulation</finalName>
   </build>
+
+  <profiles>
+    <!-- ./rondo test plays one seed of random faults for each form and mode. -->
+    <profile>
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <rondo.only-first-seeds>true</rondo.only-first-seeds>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- With -DskipTests, only the tests of this module run. ./rondo test runs them beside all others. -->
+    <profile>
+      <id>simulator</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skipTests>false</skipTests>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -19,6 +19,9 @@
     <junit.version>5.14.4</junit.version>
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <!-- Renaming the libraries takes long. ./rondo test leaves it out unless it runs ShadedJarIT. -->
+    <skipShading>false</skipShading>
+    <maven.antrun.skip>${skipShading}</maven.antrun.skip>
   </properties>
 
   <dependencies>
@@ -132,6 +135,7 @@
               <goal>shade</goal>
             </goals>
             <configuration>
+              <skip>${skipShading}</skip>
               <dependencyReducedPomLocation>${project.build.directory}/published-pom.xml</dependencyReducedPomLocation>
               <artifactSet>
                 <excludes>

@@ -20,4 +20,23 @@
       <artifactId>rondo-runtime</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- ./rondo test plays the first schedules of each simulation, and ./rondo test all plays all of them. -->
+    <profile>
+      <id>quick</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <rondo.schedules>60</rondo.schedules>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

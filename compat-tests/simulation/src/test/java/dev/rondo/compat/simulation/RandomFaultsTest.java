@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** A fixed set of seeds for each form and mode. */
 class RandomFaultsTest {
 
-    /** @param usual a path that the seeds must reach, so that they are not idle */
+    /** Set by {@code ./rondo test}. A run of this class alone has all seeds, and so does {@code ./rondo test all}. */
+    private static final boolean ONLY_FIRST_SEEDS = Boolean.getBoolean("rondo.only-first-seeds");
+
+    /** @param usual a path that the seeds together must reach, so that they are not idle */
     @ParameterizedTest
     @CsvSource({
         "SINGLE,     ASYNC,   1,  4, AOF_REWRITE",
@@ -29,11 +32,13 @@ class RandomFaultsTest {
     void allPromisesHoldUnderRandomFaults(Form form, Mode mode, long first, int count, RarePath usual) {
         Setup.Choices choices = new Setup.Choices(form, mode, 3);
         Set<RarePath> reached = EnumSet.noneOf(RarePath.class);
-        for (long seed = first; seed < first + count; seed++) {
+        long end = first + (ONLY_FIRST_SEEDS ? 1 : count);
+        for (long seed = first; seed < end; seed++) {
             SeedRun.Result result = SeedRun.of(Setup.draw(seed, choices), TestHooks.NONE, line -> {});
             assertEquals(List.of(), result.failures(), "./rondo simulate --seed " + seed + choices.asOptions());
+            assertTrue(result.faults() > 0, "seed " + seed + " has no faults");
             reached.addAll(result.reached());
         }
-        assertTrue(reached.contains(usual), reached::toString);
+        assertTrue(ONLY_FIRST_SEEDS || reached.contains(usual), reached::toString);
     }
 }

@@ -99,13 +99,50 @@ class TestCommandTest {
 
     @Test
     void anErrorOfTheCompilerFailsTheRunAndNamesTheModulesThatWereLeft() throws Exception {
-        mavenPrints(CORE_PASSES + """
-                        [ERROR] /rondo/Relay.java:[6,1] reached end of file while parsing
-                        [INFO] Building Rondo examples 0.1.0-SNAPSHOT                            [10/11]
-                        [INFO] Rondo command line ................................. SKIPPED
-                        """, 1);
+        mavenPrints(CORE_PASSES, 0);
+        stepPrints("build", """
+                [ERROR] /rondo/Relay.java:[6,1] reached end of file while parsing
+                [INFO] Building Rondo examples 0.1.0-SNAPSHOT                            [10/11]
+                [INFO] Rondo command line ................................. SKIPPED
+                """, 1);
 
-        assertContains(run(1), "Relay.java:[6,1] reached end", "Rondo command line, because Maven stopped before it.");
+        assertContains(
+                run(1), "Relay.java:[6,1] reached end", "Rondo command line, because Maven stopped before", "No test.");
+    }
+
+    /** The two runs of Maven take turns here: each waits for the other in the middle of its output. */
+    @Test
+    void theSimulatorRunsBesideTheOtherTestsAndEachResultCountsForItsOwnModule() throws Exception {
+        mavenPrints("", 0);
+        Files.writeString(clone.resolve("tests"), """
+                echo '[INFO] Building Rondo core 0.1.0-SNAPSHOT [4/11]'
+                touch core-has-begun
+                until [ -f simulator-has-ended ]; do sleep 0.01; done
+                echo '[INFO] Tests run: 7, Failures: 0, Errors: 0, Skipped: 0'
+                """);
+        Files.writeString(clone.resolve("simulator"), """
+                until [ -f core-has-begun ]; do sleep 0.01; done
+                echo '[INFO] Building Rondo in the simulator 0.1.0-SNAPSHOT [9/9]'
+                echo '[ERROR] Tests run: 3, Failures: 1, Time elapsed: 2.5 s <<< FAILURE! -- in dev.rondo.LeaveTest'
+                echo '[ERROR] dev.rondo.LeaveTest.works -- Time elapsed: 1 s <<< FAILURE!'
+                echo '[ERROR] Tests run: 3, Failures: 1, Errors: 0, Skipped: 0'
+                touch simulator-has-ended
+                """);
+
+        assertContains(
+                run(1),
+                "  FAILURE! LeaveTest, 2 s\n",
+                "Ran:\n      7  Rondo core\n      3  Rondo in the simulator\n",
+                "repeat: ./rondo test LeaveTest#works\n",
+                "9 passed, 1 failed");
+    }
+
+    @Test
+    void aMavenThatStopsBeforeTheSimulatorFailsTheRun() throws Exception {
+        mavenPrints(CORE_PASSES, 0);
+        stepPrints("simulator", "[ERROR] Failed to execute goal test\n", 1);
+
+        assertContains(run(1), "Maven stopped\n    repeat: ./rondo test\n    Failed to execute goal test\n");
     }
 
     @Test
@@ -113,9 +150,8 @@ class TestCommandTest {
         Files.writeString(
                 clone.resolve("compat-tests/prerequisites.sh"),
                 "optional_tags=helm; prepare_redis() { :; }; prepare_helm() { missing='The chart. Install Helm.'; }");
-        Files.writeString(clone.resolve("printed"), CORE_PASSES);
+        mavenPrints(CORE_PASSES, 0);
         install("java", "echo jdk.compiler@25.0.3");
-        install("mvn", "case $* in *-Plint*) . ./lint ;; *) cat printed ;; esac");
         ChildProcessBuilder all = command("all");
         all.environment().remove("JAVA_HOME");
 
@@ -244,8 +280,21 @@ class TestCommandTest {
     }
 
     private void mavenPrints(String output, int exitCode) throws IOException {
-        Files.writeString(clone.resolve("printed"), output);
-        install("mvn", "echo \"$@\" >arguments; cat printed; printf '\\033[0m'; exit " + exitCode);
+        install("mvn", """
+                case $* in
+                    *-Plint*) . ./lint ;;
+                    *--threads*) . ./build ;;
+                    *-Pcompiled,simulator*) . ./simulator ;;
+                    *) echo "$@" >arguments && . ./tests ;;
+                esac""");
+        stepPrints("build", "", 0);
+        stepPrints("simulator", "", 0);
+        stepPrints("tests", output, exitCode);
+    }
+
+    private void stepPrints(String step, String output, int exitCode) throws IOException {
+        Files.writeString(clone.resolve(step + ".txt"), output + "\033[0m");
+        Files.writeString(clone.resolve(step), "cat " + step + ".txt; exit " + exitCode);
     }
 
     private void install(String tool, String script) throws IOException {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 class PlannedSwitchIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int PIPELINE = 20;
+    private static final String END = "end";
     private static final int STORM_CLIENTS = 4000;
     private static final int STORM_TIMEOUT_MS = 2000;
 
@@ -64,7 +65,8 @@ class PlannedSwitchIT {
             }
             assertEquals(Reply.integer(1), client.read());
         }
-        client.command("PUBLISH", key, "end");
+        client.command("PUBLISH", key, END);
+        client.command("SET", key, END);
         return count;
     }
 
@@ -73,7 +75,7 @@ class PlannedSwitchIT {
         long count = 0;
         while (true) {
             String message = subscriber.read().asTexts().get(2);
-            if (message.equals("end")) {
+            if (message.equals(END)) {
                 return count;
             }
             count += PIPELINE;
@@ -81,31 +83,28 @@ class PlannedSwitchIT {
         }
     }
 
-    /** Caches a key until the writers end. After each invalidation it reads the key again. Returns its last value. */
-    private String cache(RespConnection client, String key) {
-        String cached = null;
-        while (cached == null || !isOver || client.hasMore(1000)) {
-            boolean isStale = cached == null;
-            if (!isStale && client.hasMore(10)) {
-                isStale = client.read().type() == Reply.Type.PUSH;
+    /** Reads a key after each invalidation, until it has its last value. A lost invalidation ends in a timeout. */
+    private static void cache(RespConnection client, String key) {
+        while (true) {
+            boolean isStale = false;
+            Reply value = client.command("GET", key);
+            for (; value.type() == Reply.Type.PUSH; value = client.read()) {
+                isStale = true;
             }
-            while (isStale) {
-                isStale = false;
-                Reply reply = client.command("GET", key);
-                for (; reply.type() == Reply.Type.PUSH; reply = client.read()) {
-                    isStale = true;
-                }
-                cached = reply.isNil() ? "0" : reply.asText();
+            if (value.equals(Reply.bulk(END))) {
+                return;
+            }
+            if (!isStale) {
+                assertEquals(Reply.Type.PUSH, client.read().type());
             }
         }
-        return cached;
     }
 
     /** The clients of one node. Each works with a key that a client of the next node writes. */
     private record Clients(
             Future<Long> writer,
             Future<Long> listener,
-            Future<String> cache,
+            Future<?> cache,
             RespConnection inMulti,
             RespConnection blocked) {}
 
@@ -138,14 +137,16 @@ class PlannedSwitchIT {
             isOver = true;
 
             for (ServerProcess node : nodes) {
-                String info = node.ask("INFO", "replication").asText();
-                assertTrue(info.contains("relay_lost_sessions:0\r"), info);
+                String info = connect(node, "RONDO LOCAL")
+                        .command("INFO", "replication")
+                        .asText();
+                assertTrue(info.contains("relay_lost_sessions:0\r"), () -> info + node.tail());
             }
             for (Clients each : all) {
                 long count = each.writer.get();
                 assertTrue(count > 0);
                 assertEquals(count, each.listener.get());
-                assertEquals(Long.toString(count), each.cache.get());
+                each.cache.get();
                 assertEquals(
                         List.of(Reply.integer(1)), each.inMulti.command("EXEC").asList());
                 assertEquals("job", each.blocked.read().asTexts().get(1));

@@ -28,6 +28,7 @@ enum RarePath {
     EVICTION(Sign.COUNTER, "evicted_keys"),
     EXPIRY(Sign.COUNTER, "expired_keys"),
     GATEWAY_REPEAT(Sign.COUNTER, "gateway_repeated"),
+    LOST_SESSION(Sign.COUNTER, "relay_lost_sessions"),
     BACKUP(Sign.LOG, "Backed up");
 
     private enum Sign {

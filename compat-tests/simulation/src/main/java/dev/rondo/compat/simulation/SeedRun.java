@@ -90,6 +90,24 @@ final class SeedRun {
                 new SimulatedCluster(simulation, setup.form(), setup.mode(), setup.nodes(), directives(settings));
         cluster.hooks(hooks);
         cluster.machines().forEach(Machine::start);
+        if (setup.switches()) {
+            playSwitches(cluster);
+        } else {
+            playFaults(cluster, settings);
+        }
+        boolean neverMerges = setup.form() != Form.SHARDED || setup.mode() == Mode.RAFT;
+        cluster.machines().forEach(machine -> failures.addAll(BackupCheck.flawsOn(machine, neverMerges)));
+    }
+
+    private void playSwitches(SimulatedCluster cluster) {
+        ClusterView view = new ClusterView(cluster, simulation.runtime(), setup.form(), setup.mode());
+        SwitchRounds rounds = new SwitchRounds(simulation, cluster.machines(), view, random.split());
+        failures.addAll(rounds.play());
+        faults = rounds.delays();
+        readCounters(view);
+    }
+
+    private void playFaults(SimulatedCluster cluster, Settings settings) {
         try (ClusterChecks checks = ClusterChecks.start(cluster, simulation.runtime(), settings)) {
             FaultInjector injector = new FaultInjector(simulation, cluster, checks.faults(), random.split());
             injector.healed(anyPrimary(cluster, checks));
@@ -101,8 +119,6 @@ final class SeedRun {
             }
             failures.addAll(checks.violations());
         }
-        boolean neverMerges = setup.form() != Form.SHARDED || setup.mode() == Mode.RAFT;
-        cluster.machines().forEach(machine -> failures.addAll(BackupCheck.flawsOn(machine, neverMerges)));
     }
 
     private List<String> directives(Settings settings) {

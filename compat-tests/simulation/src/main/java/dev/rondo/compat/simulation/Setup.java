@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param directives lines of redis.conf for all nodes
  * @param evicts whether the nodes have a small maxmemory
+ * @param switches whether the run has {@link SwitchRounds} in place of faults
  */
 record Setup(
         long seed,
@@ -26,21 +27,22 @@ record Setup(
         List<String> directives,
         boolean evicts,
         Conditions conditions,
-        List<FaultKind> faults) {
+        List<FaultKind> faults,
+        boolean switches) {
 
     /** What the command line fixes. A null leaves the choice to the seed. */
     record Choices(
             @Nullable Form form,
             @Nullable Mode mode,
-            @Nullable Integer nodes) {
-
-        static final Choices NONE = new Choices(null, null, null);
+            @Nullable Integer nodes,
+            boolean switches) {
 
         /** As options of the command, each after a blank. */
         String asOptions() {
             return (form == null ? "" : " --form " + form.name().toLowerCase(Locale.ROOT))
                     + (mode == null ? "" : " --mode " + mode)
-                    + (nodes == null ? "" : " --nodes " + nodes);
+                    + (nodes == null ? "" : " --nodes " + nodes)
+                    + (switches ? " --switches" : "");
         }
     }
 
@@ -49,11 +51,14 @@ record Setup(
     /** One of so many sharded clusters is large. */
     private static final int LARGE_ODDS = 100;
 
+    /** One of so many replicated servers gets switches, unless the command line fixes the form. */
+    private static final int SWITCH_ODDS = 5;
+
     static Setup draw(long seed, Choices choices) {
         SplittableRandom random = new SplittableRandom(seed).split();
         Form drawnForm = random.nextInt(10) == 0 ? Form.SINGLE : oneOf(random, Form.SHARDED, Form.REPLICATED);
         Mode drawnMode = oneOf(random, Mode.values());
-        Form form = choices.form() == null ? drawnForm : choices.form();
+        Form form = choices.switches() ? Form.REPLICATED : choices.form() == null ? drawnForm : choices.form();
         Mode mode = form == Form.SINGLE ? Mode.ASYNC : choices.mode() == null ? drawnMode : choices.mode();
         int drawnNodes =
                 random.nextInt(LARGE_ODDS) == 0 && form == Form.SHARDED ? LARGE_CLUSTER : oneOf(random, 3, 3, 3, 4, 5);
@@ -68,7 +73,11 @@ record Setup(
             directives.add("backup-interval " + random.nextInt(2, 10));
         }
         directives.add("io-threads " + random.nextInt(1, 4));
-        return new Setup(seed, form, mode, nodes, directives, random.nextInt(5) == 0, Conditions.draw(random), faults);
+        boolean evicts = random.nextInt(5) == 0;
+        Conditions conditions = Conditions.draw(random);
+        boolean switches = choices.switches()
+                || choices.form() == null && form == Form.REPLICATED && random.nextInt(SWITCH_ODDS) == 0;
+        return new Setup(seed, form, mode, nodes, directives, evicts && !switches, conditions, faults, switches);
     }
 
     private static List<FaultKind> drawFaults(SplittableRandom random, Form form) {
@@ -107,6 +116,6 @@ record Setup(
     @Override
     public String toString() {
         return form.name().toLowerCase(Locale.ROOT) + ", mode " + mode + ", " + nodes
-                + (nodes == 1 ? " node" : " nodes");
+                + (nodes == 1 ? " node" : " nodes") + (switches ? ", switches" : "");
     }
 }

@@ -55,6 +55,11 @@ public final class Simulate implements Callable<Integer> {
     private @Nullable Integer nodes;
 
     @Option(
+            names = "--switches",
+            description = "Only orderly switches of a replicated server with slow nodes and links, under subscribers.")
+    private boolean switches;
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Shows this text.")
@@ -88,7 +93,10 @@ public final class Simulate implements Callable<Integer> {
         if (nodes != null && nodes < 3) {
             throw new CommandLine.ParameterException(command.commandLine(), "--nodes must be 3 or more");
         }
-        Setup.Choices choices = new Setup.Choices(form, mode, nodes);
+        if (switches && form != null && form != Form.REPLICATED) {
+            throw new CommandLine.ParameterException(command.commandLine(), "--switches needs the form replicated");
+        }
+        Setup.Choices choices = new Setup.Choices(form, mode, nodes, switches);
         PrintWriter out = command.commandLine().getOut();
         return (seed == null ? runMany(choices, out) : runOne(Setup.draw(seed, choices), out)) ? 0 : 1;
     }

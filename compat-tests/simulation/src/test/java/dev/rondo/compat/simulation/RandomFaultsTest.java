@@ -30,7 +30,7 @@ class RandomFaultsTest {
         "REPLICATED, RAFT,    61, 2, CHECKPOINT_LOADED"
     })
     void allPromisesHoldUnderRandomFaults(Form form, Mode mode, long first, int count, RarePath usual) {
-        Setup.Choices choices = new Setup.Choices(form, mode, 3);
+        Setup.Choices choices = new Setup.Choices(form, mode, 3, false);
         Set<RarePath> reached = EnumSet.noneOf(RarePath.class);
         long end = first + (ONLY_FIRST_SEEDS ? 1 : count);
         for (long seed = first; seed < end; seed++) {

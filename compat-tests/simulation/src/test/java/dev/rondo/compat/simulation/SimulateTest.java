@@ -65,7 +65,7 @@ class SimulateTest {
 
     @Test
     void wrongOptionsAreExplained() {
-        for (String arguments : List.of("--nodes 2", "--form ring", "--seed x")) {
+        for (String arguments : List.of("--nodes 2", "--form ring", "--seed x", "--switches --form sharded")) {
             Run run = simulate(TestHooks.NONE, arguments);
             assertEquals(2, run.exitCode);
             assertFalse(run.output.contains("\tat "), run.output);

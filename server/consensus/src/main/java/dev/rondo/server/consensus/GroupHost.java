@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -527,23 +528,33 @@ final class GroupHost implements AutoCloseable {
 
     /**
      * Hands the leaderships to other voters, if there are any. Returns when they have taken over, or after some time.
+     *
+     * @param isPreferred names the nodes of first choice; called on the raft thread too
      */
-    void passOnAll(PeerTable peerTable) {
+    void passOnAll(PeerTable peerTable, Predicate<NodeId> isPreferred) {
         long deadlineNs = runtime.nanoTime() + CLOSE_NS;
         List<Integer> led = IntStream.range(0, groupCount)
                 .filter(group -> served.of(group) != null)
                 .boxed()
                 .toList();
         do {
-            led.stream().filter(group -> served.of(group) != null).forEach(group -> passOn(group, peerTable));
+            led.stream()
+                    .filter(group -> served.of(group) != null)
+                    .forEach(group -> passOn(group, peerTable, isPreferred));
             runtime.pause(RETRY_NS);
         } while (runtime.nanoTime() - deadlineNs < 0 && !areElsewhere(led, peerTable));
     }
 
-    /** Asks another voter to lead a group. Does nothing if one is already asked. */
-    private void passOn(int group, PeerTable peerTable) {
+    /** Asks another voter to lead a group, a preferred one if possible. Does nothing if one is already asked. */
+    private void passOn(int group, PeerTable peerTable, Predicate<NodeId> isPreferred) {
         List<MemberId> ready = otherVoters(group, peerTable.ready(group, FRESH_NS));
-        List<MemberId> successors = ready.isEmpty() ? otherVoters(group, peerTable.loaded(group, FRESH_NS)) : ready;
+        List<MemberId> able = ready.isEmpty() ? otherVoters(group, peerTable.loaded(group, FRESH_NS)) : ready;
+        Predicate<MemberId> isOnPreferredNode = each -> {
+            NodeId id = peerTable.node(each);
+            return id != null && isPreferred.test(id);
+        };
+        Predicate<MemberId> isWelcome = able.stream().anyMatch(isOnPreferredNode) ? isOnPreferredNode : each -> true;
+        List<MemberId> successors = able.stream().filter(isWelcome).toList();
         node.<@Nullable MemberId>execute(
                         group,
                         raft -> successors.stream()
@@ -552,7 +563,7 @@ final class GroupHost implements AutoCloseable {
                                 .findFirst()
                                 .orElse(raft.readySuccessor()))
                 .thenAccept(successor -> {
-                    if (successor != null) {
+                    if (successor != null && isWelcome.test(successor)) {
                         node.transfer(group, successor);
                     }
                 });

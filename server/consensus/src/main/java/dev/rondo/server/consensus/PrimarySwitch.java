@@ -1,12 +1,14 @@
 package dev.rondo.server.consensus;
 
 import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.Guard;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.replicated.Group;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +22,7 @@ final class PrimarySwitch {
 
     private final NodeRuntime runtime;
     private final Runnable prepare;
-    private final Supplier<Member> transfer;
+    private final Function<Predicate<NodeId>, Member> transfer;
     private @Nullable CompletableFuture<Member> last; // guarded by this
     private volatile Group.@Nullable Drain clients;
     private volatile boolean isForced;
@@ -28,9 +30,9 @@ final class PrimarySwitch {
 
     /**
      * @param prepare runs before the drain, and may wait
-     * @param transfer waits for the new primary and returns it, or throws
+     * @param transfer gets the nodes to prefer, waits for the new primary and returns it, or throws
      */
-    PrimarySwitch(NodeRuntime runtime, Runnable prepare, Supplier<Member> transfer) {
+    PrimarySwitch(NodeRuntime runtime, Runnable prepare, Function<Predicate<NodeId>, Member> transfer) {
         this.runtime = runtime;
         this.prepare = prepare;
         this.transfer = transfer;
@@ -69,7 +71,7 @@ final class PrimarySwitch {
         Group.Drain drain = clients;
         try {
             drain(drain);
-            return transfer.get();
+            return transfer.apply(node -> drain == null || drain.isPrepared(node));
         } catch (RuntimeException e) {
             log.warn("The switch of the primary has failed: {}", e.getMessage());
             throw e;

@@ -24,6 +24,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,7 +64,7 @@ final class ReplicatedGroup implements Group {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
     private final OffsetHistory offsets = new OffsetHistory();
-    private volatile Runnable passOn = () -> {};
+    private volatile Consumer<Predicate<NodeId>> passOn = isPreferred -> {};
     private volatile BooleanSupplier hasLeader = () -> false;
     private volatile int sentinelPort;
 
@@ -86,7 +88,7 @@ final class ReplicatedGroup implements Group {
 
     /** Called when this node has opened its log. */
     void opened(GroupHost host) {
-        passOn = () -> host.passOnAll(peers);
+        passOn = isPreferred -> host.passOnAll(peers, isPreferred);
         hasLeader = () -> host.stats().hasLeader(GROUP);
         host.switchBy(this::resign);
     }
@@ -290,9 +292,9 @@ final class ReplicatedGroup implements Group {
         }
     }
 
-    private Member transfer() {
+    private Member transfer(Predicate<NodeId> isPreferred) {
         awaitHealthyReplica(MAX_LAST_REPAIR_NS);
-        passOn.run();
+        passOn.accept(isPreferred);
         Member primary = primary();
         if (primary == null || primary.equals(self)) {
             throw new IllegalStateException("No replica has taken over in time.");

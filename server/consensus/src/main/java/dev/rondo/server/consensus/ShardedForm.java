@@ -99,7 +99,7 @@ public final class ShardedForm extends RaftForm {
                                         .allMatch(member -> member.node() == PeerTable.number(self)))) {
             raft.runtime.pause(POLL_NS);
         }
-        host.passOnAll(raft.peers);
+        host.passOnAll(raft.peers, node -> true);
     }
 
     /** Lets a backup see each transaction on all nodes or on none. */

@@ -110,10 +110,10 @@ class RaftClusterTest {
                 failures::add);
         PublishedMessages.Sink noSubscribers = new PublishedMessages.Sink() {
             @Override
-            public void published(byte[] channel, byte[] message) {}
+            public void published(byte[] channel, byte[] message, long term) {}
 
             @Override
-            public void publishedToShard(int slot, byte[] channel, byte[] message) {}
+            public void publishedToShard(int slot, byte[] channel, byte[] message, long term) {}
         };
         shards = new ShardService(
                 service,

@@ -24,6 +24,9 @@ public final class Broker implements KeyspaceEvents.Channels {
     /** With these patterns, gateways fetch the keyspace events of this node. */
     public static final List<String> EVENT_PATTERNS = List.of("__keyspace@*", "__keyevent@*", "__subkey*@*");
 
+    /** The term of a message that no primary of a replicated server has delivered. */
+    public static final long NO_TERM = 0;
+
     private final Topics channels = new Topics();
     private final Topics patterns = new Topics();
     private final AtomicReferenceArray<@Nullable Topics> shards = new AtomicReferenceArray<>(KeySlot.SLOTS);
@@ -69,14 +72,14 @@ public final class Broker implements KeyspaceEvents.Channels {
 
     /** Publishes a message of a client of this node. Returns the number of receivers on this node. */
     public int publish(byte[] channel, byte[] message) {
-        int receivers = deliverPublished(channel, message);
+        int receivers = deliverPublished(channel, message, NO_TERM);
         relay.publish(channel, message);
         return receivers;
     }
 
     /** Like {@link #publish}, for a shard channel, which belongs to the nodes with its slot. */
     public int publishShard(byte[] channel, byte[] message) {
-        int receivers = deliverShard(channel, message);
+        int receivers = deliverShard(channel, message, NO_TERM);
         relay.publishShard(KeySlot.of(channel), channel, message);
         return receivers;
     }
@@ -86,23 +89,27 @@ public final class Broker implements KeyspaceEvents.Channels {
         return channels.isEmpty() && patterns.isEmpty();
     }
 
-    /** Delivers a message from this or another node to the clients of this node. Other gateways get their own copy. */
-    public int deliverPublished(byte[] channel, byte[] message) {
-        return deliver(channel, message, receiver -> !receiver.isGateway());
+    /**
+     * Delivers a message from this or another node to the clients of this node. Other gateways get their own copy.
+     *
+     * @param term of the primary that has delivered it to its own subscribers; see {@link Subscriber#comesFromTerm}
+     */
+    public int deliverPublished(byte[] channel, byte[] message, long term) {
+        return deliver(channel, message, to -> !to.receiver().isGateway() && !to.hasHeard(term));
     }
 
     /** Delivers a keyspace event of this node. */
     @Override
     public int deliver(byte[] channel, byte[] message) {
-        return deliver(channel, message, receiver -> true);
+        return deliver(channel, message, to -> true);
     }
 
     /** Delivers a keyspace event of another node to the receivers that hear all nodes. */
     public void deliverEventOfOtherNode(byte[] channel, byte[] event) {
-        deliver(channel, event, Receiver::getsEventsOfAllNodes);
+        deliver(channel, event, to -> to.receiver().getsEventsOfAllNodes());
     }
 
-    private int deliver(byte[] channel, byte[] message, Predicate<Receiver> to) {
+    private int deliver(byte[] channel, byte[] message, Predicate<Subscriber> to) {
         int receivers = send(channels.of(new Key(channel)), new Message("message", channel, message), to);
         if (patterns.isEmpty()) {
             return receivers;
@@ -114,18 +121,18 @@ public final class Broker implements KeyspaceEvents.Channels {
         return receivers;
     }
 
-    /** Like {@link #deliver}, for a shard channel. */
-    public int deliverShard(byte[] channel, byte[] message) {
+    /** Like {@link #deliverPublished}, for a shard channel. */
+    public int deliverShard(byte[] channel, byte[] message, long term) {
         Topics shard = shards.get(KeySlot.of(channel));
         return shard == null
                 ? 0
-                : send(shard.of(new Key(channel)), new Message("smessage", channel, message), to -> true);
+                : send(shard.of(new Key(channel)), new Message("smessage", channel, message), to -> !to.hasHeard(term));
     }
 
-    private static int send(Set<Subscription> subscriptions, Message message, Predicate<Receiver> to) {
+    private static int send(Set<Subscription> subscriptions, Message message, Predicate<Subscriber> to) {
         int receivers = 0;
         for (Subscription subscription : subscriptions) {
-            if (to.test(subscription.receiver())) {
+            if (to.test(subscription.subscriber())) {
                 subscription.send(message);
                 receivers++;
             }

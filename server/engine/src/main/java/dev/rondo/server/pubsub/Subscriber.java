@@ -18,6 +18,7 @@ public final class Subscriber {
     private final Map<Kind, Map<Key, Subscription>> subscriptions = new EnumMap<>(Kind.class);
 
     private long nameBytes;
+    private volatile long heardTerm; // publishers read it
 
     Subscriber(Broker broker, Receiver receiver) {
         this.broker = broker;
@@ -29,6 +30,19 @@ public final class Subscriber {
 
     Receiver receiver() {
         return receiver;
+    }
+
+    /**
+     * Says that the client comes from the primary of this term, and has got all messages that were published there.
+     * Their copies may still be on their way to this node.
+     */
+    public void comesFromTerm(long term) {
+        heardTerm = term;
+    }
+
+    /** Whether the client has got the messages of the primary of this term elsewhere. Any thread may call it. */
+    boolean hasHeard(long term) {
+        return term != Broker.NO_TERM && term <= heardTerm;
     }
 
     /** Subscribes to a name. Does nothing if the client is subscribed already. */

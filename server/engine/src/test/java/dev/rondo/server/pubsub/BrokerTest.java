@@ -88,7 +88,7 @@ class BrokerTest {
         assertEquals(1, broker.publishShard(Ascii.bytes("s"), MESSAGE));
         assertEquals(List.of("a:m", KeySlot.of(Ascii.bytes("s")) + ":s:m"), elsewhere.relayed);
         assertEquals(1, broker.deliver(Ascii.bytes("a"), MESSAGE));
-        assertEquals(1, broker.deliverShard(Ascii.bytes("s"), MESSAGE));
+        assertEquals(1, broker.deliverShard(Ascii.bytes("s"), MESSAGE, Broker.NO_TERM));
         assertEquals(2, elsewhere.relayed.size());
         assertEquals(4, client.sent.size());
     }
@@ -153,7 +153,7 @@ class BrokerTest {
         assertEquals(List.of("*3 $12 sunsubscribe $1 y :1 ", "*3 $12 sunsubscribe $4 {x}1 :0 "), client.sent);
         assertEquals("1,0,0", client.counts);
         assertFalse(broker.hasShardSubscribers(KeySlot.of(channel)));
-        assertEquals(0, broker.deliverShard(channel, MESSAGE));
+        assertEquals(0, broker.deliverShard(channel, MESSAGE, Broker.NO_TERM));
         client.tasks.forEach(Runnable::run);
         assertEquals(2, client.sent.size(), "a second notice would be a mistake");
     }

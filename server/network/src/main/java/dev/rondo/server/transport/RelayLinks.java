@@ -108,21 +108,18 @@ public final class RelayLinks {
     /**
      * Sends a stream that has only a header. The headers of one loop keep their order.
      *
-     * @return completes when the node has closed the stream, or the link has failed
+     * @return true when the node has closed the stream; false if the link has failed
      */
-    public CompletableFuture<Void> send(Identity node, byte[] header, Executor loop) {
-        CompletableFuture<Void> over = new CompletableFuture<>();
-        loop.execute(() -> {
-            Future<Channel> opening = opener(node, header).open((EventLoop) loop);
-            opening.addListener(done -> {
-                if (done.isSuccess()) {
-                    opening.getNow().closeFuture().addListener(closed -> over.complete(null));
-                } else {
-                    over.complete(null);
-                }
-            });
-        });
-        return over;
+    public CompletableFuture<Boolean> send(Identity node, byte[] header, Executor loop) {
+        CompletableFuture<Boolean> isConfirmed = new CompletableFuture<>();
+        loop.execute(() -> to(node, loop).whenComplete((link, failure) -> {
+            if (link != null && link.isOpen()) {
+                link.open(header).flush().closeFuture().addListener(closed -> isConfirmed.complete(link.isOpen()));
+            } else {
+                isConfirmed.complete(false);
+            }
+        }));
+        return isConfirmed;
     }
 
     /** Closes the links of both directions with the nodes that fail a test. */

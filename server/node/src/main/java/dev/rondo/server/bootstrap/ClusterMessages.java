@@ -7,12 +7,12 @@ import dev.rondo.server.replication.stream.PublishedMessages;
 record ClusterMessages(Broker broker) implements PublishedMessages.Sink {
 
     @Override
-    public void published(byte[] channel, byte[] message) {
-        broker.deliverPublished(channel, message);
+    public void published(byte[] channel, byte[] message, long term) {
+        broker.deliverPublished(channel, message, term);
     }
 
     @Override
-    public void publishedToShard(int slot, byte[] channel, byte[] message) {
-        broker.deliverShard(channel, message);
+    public void publishedToShard(int slot, byte[] channel, byte[] message, long term) {
+        broker.deliverShard(channel, message, term);
     }
 }

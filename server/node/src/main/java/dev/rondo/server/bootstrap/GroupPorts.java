@@ -20,7 +20,6 @@ import dev.rondo.server.relay.RelayService;
 import dev.rondo.server.relay.RoleCommands;
 import dev.rondo.server.relay.sentinel.Sentinel;
 import dev.rondo.server.replicated.Group;
-import dev.rondo.server.replication.stream.MessageStreams;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +30,6 @@ final class GroupPorts implements ClientPorts {
     private final ClusterNode node;
     private final ReplicatedForm form;
     private final RaftCluster raft;
-    private final MessageStreams messages;
     private final NodeParts parts;
     private final Group group;
     private final Config config;
@@ -39,17 +37,10 @@ final class GroupPorts implements ClientPorts {
     private final RelayService relay;
     private final RoleCommands role;
 
-    GroupPorts(
-            ClusterNode node,
-            ReplicatedForm form,
-            RaftCluster raft,
-            MessageStreams messages,
-            NodeParts parts,
-            PrimaryRole primaryRole) {
+    GroupPorts(ClusterNode node, ReplicatedForm form, RaftCluster raft, NodeParts parts, PrimaryRole primaryRole) {
         this.node = node;
         this.form = form;
         this.raft = raft;
-        this.messages = messages;
         this.parts = parts;
         this.group = form.group();
         this.config = node.config;
@@ -86,7 +77,7 @@ final class GroupPorts implements ClientPorts {
                         .field("cluster_version", node.cluster.version().number())));
         raft.status().addTo(info);
         node.acceptLinks(listener);
-        relay.start(listener, form.writes(), messages);
+        relay.start(listener, form.writes());
         housekeeping.every(TICK_MS, relay::tick);
         info.add(replication(listener, false)).replaceAtReplicaPort(replication(listener, true));
         if (config.get(Config.LOCAL_PORT) > 0) {

@@ -24,7 +24,6 @@ import java.util.concurrent.TimeUnit;
 
 /** A node of a replicated server: one Raft group has all keys, and every node takes clients for its leader. */
 final class ReplicatedNode extends ClusterNode {
-    private final MessageStreams messages;
     private final ReplicatedForm form;
     private final RaftCluster raft;
 
@@ -34,12 +33,13 @@ final class ReplicatedNode extends ClusterNode {
 
     private ReplicatedNode(NodeSetup setup, ClusterClock clock) throws StartException {
         super(new CoreParts(setup, clock, setup.newDatabases(), null));
-        this.messages = new MessageStreams(
+        MessageStreams messages = new MessageStreams(
                 StreamSettings.of(core.runtime),
                 cluster.streams(),
                 cluster.self().incarnation(),
                 this::streamLimitBytes,
-                new ClusterMessages(core.engine.broker()));
+                new ClusterMessages(core.engine.broker()),
+                () -> core.primacy().term());
         cluster.streams().connect(messages);
         core.publishThrough(messages);
         RaftParts parts = RaftAssembly.parts(this, GroupScheme.ONE_GROUP, clock);
@@ -82,7 +82,7 @@ final class ReplicatedNode extends ClusterNode {
 
     @Override
     public ClientPorts newPorts(NodeParts parts, PrimaryRole primaryRole) {
-        return new GroupPorts(this, form, raft, messages, parts, primaryRole);
+        return new GroupPorts(this, form, raft, parts, primaryRole);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package dev.rondo.server.relay;
 
 import dev.rondo.membership.Identity;
-import dev.rondo.membership.Member;
+import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.WriteProgress;
 import dev.rondo.server.config.Config;
@@ -10,13 +10,14 @@ import dev.rondo.server.relay.proto.RelayProtos.StreamHeader;
 import dev.rondo.server.relay.proto.RelayProtos.SwitchNotice;
 import dev.rondo.server.replicated.Group;
 import dev.rondo.server.replicated.GroupMember;
-import dev.rondo.server.replication.stream.MessageStreams;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +28,13 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>It tells the other nodes, so that the next primary raises its {@link SwitchBarrier}.
  *   <li>It halts the epoch, and waits until no request of its clients runs and a majority has all writes.
- *   <li>The group transfers the leadership.
+ *   <li>The group transfers the leadership, if possible to a node that has confirmed the first step.
  *   <li>It gives each session to the node with the client's socket, and tells the others how many to await.
  * </ol>
  *
  * <p>The sessions move last. So if the transfer fails, the clients just go on here. If the second step fails and the
- * primary changes nevertheless, all connections close. Confined to the thread of the switch.
+ * primary changes nevertheless, all connections close. Confined to the thread of the switch, except for
+ * {@link #isPrepared}.
  */
 final class OrderlySwitch implements Group.Drain {
     private static final Logger log = LoggerFactory.getLogger(OrderlySwitch.class);
@@ -43,9 +45,7 @@ final class OrderlySwitch implements Group.Drain {
     /** More than the group needs for a transfer, or to give it up. */
     private static final long MAX_TRANSFER_MS = 10_000;
 
-    private static final long MAX_MESSAGE_LAG_MS = 1000;
-
-    /** A node that does not confirm a notice in this time takes over no subscribers. */
+    /** So long the switch waits for all nodes to confirm a notice. */
     private static final long NOTICE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MOVE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(SwitchBarrier.MAX_HOLD_MS);
@@ -56,28 +56,21 @@ final class OrderlySwitch implements Group.Drain {
     private final PrimaryRouter router;
     private final Group group;
     private final WriteProgress.Source writes;
-    private final MessageStreams messages;
     private final Config config;
     private final List<LoopClients> loops;
 
     // Of the present switch:
+    private volatile Set<NodeId> prepared = Set.of(); // the event loops fill it
     private @Nullable Epoch halted;
     private Set<Long> redirectTargets = Set.of();
     private boolean mayMove;
 
-    OrderlySwitch(
-            RelayParts parts,
-            Group group,
-            WriteProgress.Source writes,
-            MessageStreams messages,
-            Config config,
-            List<LoopClients> loops) {
+    OrderlySwitch(RelayParts parts, Group group, WriteProgress.Source writes, Config config, List<LoopClients> loops) {
         this.runtime = parts.node().runtime();
         this.parts = parts;
         this.router = parts.router();
         this.group = group;
         this.writes = writes;
-        this.messages = messages;
         this.config = config;
         this.loops = loops;
     }
@@ -91,7 +84,7 @@ final class OrderlySwitch implements Group.Drain {
         }
         long timeoutMs = Math.max(MIN_DRAIN_MS, TimeUnit.SECONDS.toMillis(config.get(Config.SHUTDOWN_TIMEOUT)));
         if (group.isPrimary()) {
-            tellOthers(SwitchNotice.newBuilder().setTerm(group.term()).setTimeoutMs(timeoutMs + MAX_TRANSFER_MS));
+            announce(timeoutMs);
         }
         Epoch epoch = router.halt();
         halted = epoch;
@@ -99,6 +92,27 @@ final class OrderlySwitch implements Group.Drain {
         long deadlineNs = runtime.nanoTime() + timeoutNs;
         mayMove = epoch != null && bringToRest(epoch, timeoutNs) && awaitMajority(epoch, deadlineNs);
         return mayMove || !group.isPrimary();
+    }
+
+    /** A successor without the notice would disconnect all subscribers. So at least one node must confirm it. */
+    private void announce(long timeoutMs) {
+        long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        Set<NodeId> confirmed = ConcurrentHashMap.newKeySet();
+        prepared = confirmed;
+        SwitchNotice.Builder notice =
+                SwitchNotice.newBuilder().setTerm(group.term()).setTimeoutMs(timeoutMs + MAX_TRANSFER_MS);
+        List<CompletableFuture<Void>> answers = tellOthers(notice, confirmed::add);
+        while (confirmed.isEmpty()
+                && !answers.stream().allMatch(CompletableFuture::isDone)
+                && group.isPrimary()
+                && runtime.nanoTime() - deadlineNs < 0) {
+            runtime.pause(POLL_NS);
+        }
+    }
+
+    @Override
+    public boolean isPrepared(NodeId node) {
+        return prepared.contains(node);
     }
 
     private boolean bringToRest(Epoch epoch, long timeoutNs) {
@@ -142,17 +156,14 @@ final class OrderlySwitch implements Group.Drain {
         } else {
             loops.forEach(each -> each.execute(loop -> loop.served.close(epoch)));
         }
-        tellOthers(SwitchNotice.newBuilder().setTerm(epoch.ownTerm).setAwaited(awaited));
+        tellOthers(SwitchNotice.newBuilder().setTerm(epoch.ownTerm).setAwaited(awaited), node -> {});
     }
 
     /** Returns the number of awaited sessions. Those of a loop that is stuck will come too late, and don't count. */
     private int move(Epoch epoch) {
         Set<Long> targets = redirectTargets;
-        // All nodes get published messages. One that is still on its way would reach a subscriber for a second time.
-        Member next = group.primary();
-        boolean subscribersMayMove = next != null && messages.drain(next.id(), MAX_MESSAGE_LAG_MS);
         List<CompletableFuture<Integer>> counts = loops.stream()
-                .map(each -> each.ask(loop -> loop.served.move(epoch, targets, subscribersMayMove)))
+                .map(each -> each.ask(loop -> loop.served.move(epoch, targets)))
                 .toList();
         await(counts, MOVE_TIMEOUT_NS);
         return counts.stream()
@@ -160,15 +171,26 @@ final class OrderlySwitch implements Group.Drain {
                 .sum();
     }
 
-    private void tellOthers(SwitchNotice.Builder notice) {
+    /** Waits for the answers for a short time, and returns them. */
+    private List<CompletableFuture<Void>> tellOthers(SwitchNotice.Builder notice, Consumer<NodeId> whenConfirmed) {
         byte[] header = StreamHeader.newBuilder().setNotice(notice).build().toByteArray();
-        Connection.unlessStopped(() -> await(
-                group.members().stream()
-                        .map(GroupMember::member)
-                        .filter(each -> !each.id().equals(group.self().id()) && group.hears(each.id()))
-                        .map(each -> parts.links().send(Identity.of(each), header, loops.get(0).loop))
-                        .toList(),
-                NOTICE_TIMEOUT_NS));
+        List<CompletableFuture<Void>> answers = new ArrayList<>();
+        Connection.unlessStopped(() -> {
+            for (GroupMember each : group.members()) {
+                NodeId id = each.member().id();
+                if (!id.equals(group.self().id()) && group.hears(id)) {
+                    answers.add(parts.links()
+                            .send(Identity.of(each.member()), header, loops.getFirst().loop)
+                            .thenAccept(isConfirmed -> {
+                                if (isConfirmed) {
+                                    whenConfirmed.accept(id);
+                                }
+                            }));
+                }
+            }
+            await(answers, NOTICE_TIMEOUT_NS);
+        });
+        return answers;
     }
 
     /** Returns whether all have succeeded in time. */

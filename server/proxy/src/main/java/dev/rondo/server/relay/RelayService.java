@@ -21,7 +21,6 @@ import dev.rondo.server.relay.proto.RelayProtos.Session;
 import dev.rondo.server.relay.proto.RelayProtos.StreamHeader;
 import dev.rondo.server.relay.proto.RelayProtos.SwitchNotice;
 import dev.rondo.server.replicated.Group;
-import dev.rondo.server.replication.stream.MessageStreams;
 import dev.rondo.server.transport.RelayLinks;
 import dev.rondo.server.transport.Transport;
 import java.io.UncheckedIOException;
@@ -63,7 +62,7 @@ public final class RelayService {
     }
 
     /** Begins to follow the group, and lets the listener serve the clients that other nodes relay. */
-    public void start(Listener listener, WriteProgress.Source writes, MessageStreams messages) {
+    public void start(Listener listener, WriteProgress.Source writes) {
         Node shared = node.node().get();
         SwitchBarrier barrier = new SwitchBarrier(shared.pauseGate(), node.timer());
         RelayParts parts =
@@ -73,7 +72,7 @@ public final class RelayService {
         links.accept(listener, caller -> refusalOf(caller, listener), this::accept);
         group.whenChanged(router::refresh);
         group.whenChanged(this::unblockLocalClients);
-        group.drainBy(new OrderlySwitch(parts, group, writes, messages, node.config(), List.copyOf(loops.values())));
+        group.drainBy(new OrderlySwitch(parts, group, writes, node.config(), List.copyOf(loops.values())));
         router.refresh();
     }
 

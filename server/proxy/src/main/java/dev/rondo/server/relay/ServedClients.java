@@ -33,7 +33,8 @@ final class ServedClients {
         this.waiting = waiting;
     }
 
-    @Nullable ServedClient find(Connection connection) {
+    @Nullable
+    ServedClient find(Connection connection) {
         return clients.get(connection);
     }
 
@@ -140,18 +141,17 @@ final class ServedClients {
      *
      * @return the number of sessions that the {@link SwitchBarrier} must await
      */
-    int move(Epoch epoch, Set<Long> redirectTargets, boolean subscribersMayMove) {
+    int move(Epoch epoch, Set<Long> redirectTargets) {
         int awaited = 0;
         for (ServedClient each : of(epoch)) {
             if (!each.stays() || !each.connection.isSocketOpen()) {
                 continue;
             }
-            boolean isSubscriber = each.client.subscriptions().isSubscribed();
-            boolean isAwaited = isSubscriber
+            boolean isAwaited = each.client.subscriptions().isSubscribed()
                     || each.client.tracking().options() != null
                     || redirectTargets.contains(each.client.id());
             boolean delaysAll = isAwaited && each.connection.waitsForClient();
-            if (each.canMove() && !delaysAll && (subscribersMayMove || !isSubscriber)) {
+            if (each.canMove() && !delaysAll) {
                 move(each, session -> session.setTerm(epoch.ownTerm).setIsAwaited(isAwaited));
                 awaited += isAwaited ? 1 : 0;
             } else if (each.connection.isServed()) {

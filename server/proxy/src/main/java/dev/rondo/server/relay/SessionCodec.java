@@ -155,7 +155,8 @@ final class SessionCodec {
      *
      * @return why the client must be disconnected; null if it can go on
      */
-    @Nullable String restore(Client client, Session session) {
+    @Nullable
+    String restore(Client client, Session session) {
         if (session.getId() != 0 && !node.clients().continueAs(client, session.getId(), session.getConnectedAtMs())) {
             return "its id is in use";
         }
@@ -247,17 +248,19 @@ final class SessionCodec {
 
     /** Checks the permission last. A later revocation finds the client among the subscribers. */
     private boolean subscribe(Client client, Session session) {
-        subscribe(client, Kind.CHANNEL, session.getChannelsList());
-        subscribe(client, Kind.PATTERN, session.getPatternsList());
-        subscribe(client, Kind.SHARD_CHANNEL, session.getShardChannelsList());
+        subscribe(client, Kind.CHANNEL, session.getChannelsList(), session.getTerm());
+        subscribe(client, Kind.PATTERN, session.getPatternsList(), session.getTerm());
+        subscribe(client, Kind.SHARD_CHANNEL, session.getShardChannelsList(), session.getTerm());
         outputPolicy.apply(client);
         User user = client.login().user();
         return client.subscriptions().listensOnlyTo((kind, name) -> user.mayListenTo(name, kind == Kind.PATTERN));
     }
 
-    private void subscribe(Client client, Kind kind, List<ByteString> names) {
+    private void subscribe(Client client, Kind kind, List<ByteString> names, long term) {
         for (ByteString name : names) {
-            client.subscriptions().subscriber(parts.broker()).subscribe(kind, name.toByteArray());
+            Subscriber subscriber = client.subscriptions().subscriber(parts.broker());
+            subscriber.comesFromTerm(term);
+            subscriber.subscribe(kind, name.toByteArray());
         }
     }
 

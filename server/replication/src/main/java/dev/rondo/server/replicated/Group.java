@@ -13,6 +13,9 @@ public interface Group {
         /** Waits until no request runs, and a majority has all writes. Returns false if that takes too long. */
         boolean begin();
 
+        /** Whether a node is ready for the clients. Such a node is the first choice as the next primary. */
+        boolean isPrepared(NodeId node);
+
         /** Follows each {@link #begin}. {@link Group#isPrimary} tells whether the switch has failed. */
         void end();
     }
@@ -23,7 +26,8 @@ public interface Group {
     boolean isPrimary();
 
     /** This node if it {@link #isPrimary}. Otherwise the primary that was heard last; null if it is silent. */
-    @Nullable Member primary();
+    @Nullable
+    Member primary();
 
     /** The Raft term of the last known primary; 0 before the first one. */
     long term();

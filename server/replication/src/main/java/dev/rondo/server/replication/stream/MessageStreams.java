@@ -14,15 +14,16 @@ public final class MessageStreams implements StreamEndpoint, Relay {
     private final PublishedMessages messages;
     private final IncomingStreams incoming;
 
-    /** The arguments are those of {@link Streams}. */
+    /** The arguments are those of {@link Streams} and {@link PublishedMessages}. */
     public MessageStreams(
             StreamSettings settings,
             ReplicationTransport bus,
             long firstId,
             LongSupplier limitBytes,
-            PublishedMessages.Sink sink) {
+            PublishedMessages.Sink sink,
+            LongSupplier ownTerm) {
         this.outgoing = new Streams(settings, bus, firstId, limitBytes, opened -> {}, broken -> {});
-        this.messages = new PublishedMessages(outgoing, sink);
+        this.messages = new PublishedMessages(outgoing, sink, ownTerm);
         this.incoming = new IncomingStreams(outgoing, bus, new Delivery());
     }
 
@@ -73,11 +74,6 @@ public final class MessageStreams implements StreamEndpoint, Relay {
     @Override
     public void drain(long timeoutMs) {
         outgoing.drain(timeoutMs);
-    }
-
-    /** Waits until a node has delivered the messages that were published so far. Returns false after the timeout. */
-    public boolean drain(NodeId peer, long timeoutMs) {
-        return outgoing.drain(peer, timeoutMs);
     }
 
     @Override

@@ -65,9 +65,9 @@ public enum RecordKind {
      * them all.
      */
     MERGE_END(14),
-    /** Channel, message. */
+    /** Channel, message. The primary of a replicated server adds its term. */
     PUBLISH(10),
-    /** Slot, channel, message. */
+    /** Slot, and the fields of PUBLISH. */
     SHARD_PUBLISH(11),
     /**
      * Slot, sequence. There is nothing to apply. The receiver rejects the record unless it has a complete replica that

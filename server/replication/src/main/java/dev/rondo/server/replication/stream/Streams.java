@@ -202,21 +202,13 @@ public final class Streams implements AutoCloseable {
         byPeer.values().forEach(stream -> drain(stream, deadlineNs));
     }
 
-    /** Like {@link #drain(long)}, for one peer. Returns false if something is still on its way to that peer. */
-    boolean drain(NodeId peer, long timeoutMs) {
-        PeerStream stream = present(peer);
-        return stream == null
-                || drain(stream, settings.runtime().nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs));
-    }
-
-    private boolean drain(PeerStream stream, long deadlineNs) {
+    private void drain(PeerStream stream, long deadlineNs) {
         NodeRuntime runtime = settings.runtime();
         long end = stream.end();
         stream.flush();
         while (stream.acknowledged() < end && !stream.isClosed() && runtime.nanoTime() - deadlineNs < 0) {
             runtime.pause(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        return stream.acknowledged() >= end;
     }
 
     /** Opens the missing streams to reachable peers. */

@@ -319,9 +319,9 @@ public final class SimulatedNode {
 
     private static final class NoMessages implements PublishedMessages.Sink {
         @Override
-        public void published(byte[] channel, byte[] message) {}
+        public void published(byte[] channel, byte[] message, long term) {}
 
         @Override
-        public void publishedToShard(int slot, byte[] channel, byte[] message) {}
+        public void publishedToShard(int slot, byte[] channel, byte[] message, long term) {}
     }
 }

@@ -6,9 +6,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Runs one {@link Use} on a thread of its own during one change of the cluster, and notes the outcome. Thread-safe. */
+/**
+ * Runs one {@link Use} on a thread of its own during one change of the cluster, and notes the outcome. Thread-safe.
+ *
+ * <p>Some 25 of these share the processors with the nodes. With a fixed pause between their rounds, they would ask more
+ * of slow cores than these can do, and then meet their timeouts in a queue of their own making. So the pause grows with
+ * the time that a round takes, and about one round is under way at a time.
+ */
 final class Application {
-    private static final long PAUSE_MS = 400;
+    private static final long MIN_PAUSE_MS = 400;
+    /** A client must send a request within the 7 s for which a node that leaves still redirects. */
+    private static final long MAX_PAUSE_MS = 2000;
+    /** More than there are applications that run all the time. */
+    private static final long PAUSE_PER_ROUND = 30;
+
     private static final long FIRST_ROUND_S = 30;
 
     private final Use use;
@@ -47,15 +58,21 @@ final class Application {
     }
 
     private void repeat() {
+        long previousMs = 0;
         try {
             while (!isClosed) {
                 boolean isLast = isSettled;
+                long beganNs = System.nanoTime();
                 if (runOnce() && isLast) {
                     hasRecovered.countDown();
                     return;
                 }
                 hasRunOnce.countDown();
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+                long roundMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNs);
+                // A single slow round has waited for the cluster, and not for a processor.
+                long usualMs = Math.min(previousMs, roundMs);
+                previousMs = roundMs;
+                TimeUnit.MILLISECONDS.sleep(Math.clamp(PAUSE_PER_ROUND * usualMs, MIN_PAUSE_MS, MAX_PAUSE_MS));
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -1,6 +1,7 @@
 package dev.rondo.compat.clients.changes;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /** A cluster with three primaries that goes through each {@link Change}, in their order. */
 interface ChangingCluster extends AutoCloseable {
@@ -9,6 +10,13 @@ interface ChangingCluster extends AutoCloseable {
 
     /** Whether an outcome agrees with the manual. */
     boolean agrees(Row row, Change change, Outcome outcome);
+
+    /** Whether any outcome could disagree with the manual. Otherwise the client would only cost time. */
+    default boolean canDisagree(Row row, Change change) {
+        return Stream.of(Outcome.values())
+                .filter(outcome -> outcome != Outcome.INCOMPLETE || !row.onlyListens())
+                .anyMatch(outcome -> !agrees(row, change, outcome));
+    }
 
     /** Whether a crash can lose the last writes. */
     boolean isAsynchronous();

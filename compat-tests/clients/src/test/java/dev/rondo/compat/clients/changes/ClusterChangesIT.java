@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,7 +39,10 @@ class ClusterChangesIT {
     private static final long LOOK_S = 6;
     /** How long a use may still fail after that. Lettuce waits up to 30 s between two attempts to reconnect. */
     private static final long RECOVERY_S = 35;
-    /** How long the test watches a use that is known to fail. It must not give incomplete answers meanwhile. */
+    /**
+     * How long the test watches a use that is known to fail, after all others have ended and left it the processors.
+     * It must not give incomplete answers meanwhile.
+     */
     private static final long WATCH_S = 2;
 
     private static final long CLOSE_S = 3;
@@ -167,7 +171,10 @@ class ClusterChangesIT {
 
     private void open(Timing timing, ChangingCluster cluster, Change change, Map<Row, Application> running)
             throws Exception {
-        for (Row row : rows.stream().filter(each -> each.timing() == timing).toList()) {
+        for (Row row : rows) {
+            if (row.timing() != timing || !cluster.canDisagree(row, change)) {
+                continue;
+            }
             Use use = library(row.client()).open(row.action(), cluster.ports(), change + ":" + rows.indexOf(row) + ":");
             Application application =
                     new Application(row.toString(), use, change == Change.CRASH && cluster.isAsynchronous());
@@ -184,11 +191,20 @@ class ClusterChangesIT {
             throws InterruptedException {
         System.out.println(change + " is over");
         running.values().forEach(Application::settled);
-        long settledNs = System.nanoTime();
-        for (Row row : rows) {
+        Map<Boolean, List<Row>> byFailure = running.keySet().stream()
+                .collect(Collectors.partitioningBy(
+                        row -> cluster.documented(row, change).compareTo(Outcome.FAILS) >= 0));
+        judge(byFailure.get(false), RECOVERY_S, running, cluster, change);
+        judge(byFailure.get(true), WATCH_S, running, cluster, change);
+    }
+
+    private void judge(
+            List<Row> some, long waitS, Map<Row, Application> running, ChangingCluster cluster, Change change)
+            throws InterruptedException {
+        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitS);
+        for (Row row : some) {
             Application application = running.get(row);
-            long waitS = cluster.documented(row, change).compareTo(Outcome.FAILS) < 0 ? RECOVERY_S : WATCH_S;
-            Outcome outcome = application.awaitOutcome(settledNs + TimeUnit.SECONDS.toNanos(waitS));
+            Outcome outcome = application.awaitOutcome(deadlineNs);
             String line = change + " | " + row + " | " + outcome + " | " + application.cause();
             if (outcome != Outcome.OK) {
                 System.out.println(line);

@@ -40,6 +40,11 @@ record Row(String client, String action, Timing timing, List<String> cells) {
         return new Row(cells.get(1), cells.get(2), timing, cells.subList(4, cells.size()));
     }
 
+    /** Whether the use only waits for messages. It sees no keys, so its outcome is never "incomplete". */
+    boolean onlyListens() {
+        return timing == Timing.AFTER;
+    }
+
     Outcome withRondo(Change change) {
         return Outcome.named(cells.get(change.ordinal()).split("/", -1)[0]);
     }

@@ -24,6 +24,9 @@ public final class RedissonUses implements Use.Library {
     /** A waiter that misses the message would wake when the lock expires. So that takes longer than the test. */
     private static final long LEASE_S = 600;
 
+    /** For the preparation, which is no part of the outcome. */
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private static final long HOLDER = 1;
     private static final long WAITER = 2;
 
@@ -91,7 +94,11 @@ public final class RedissonUses implements Use.Library {
         for (RLock lock : locks) {
             String channel = "redisson_lock__channel:{" + lock.getName() + "}";
             RTopic topic = hasSettings ? redis.getTopic(channel) : redis.getShardedTopic(channel);
-            Awaitility.await().pollDelay(Duration.ZERO).until(() -> topic.countSubscribers() == 1);
+            Awaitility.await()
+                    .atMost(PATIENCE)
+                    .pollInSameThread()
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> topic.countSubscribers() == 1);
         }
         return () -> {
             for (RLock lock : locks) {

@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.cli.admin.Admin;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** Runs {@code rondo admin} against nodes in this process. */
+@Tag("slow")
 class AdminCommandTest {
     @Test
     void aNamedUserLearnsThatNoNodeRestartsWhileOneIsAway() throws Exception {

@@ -11,10 +11,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 /** What clients and operators see when a cluster with default settings gets a second node. */
+@Tag("slow")
 class GrowingClusterTest {
     @Test
     void clientsSeeOnlyMovedWhileSlotsMove() throws Exception {

@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The list of processes shows no secret that came from a file or from the environment. */
+@Tag("slow")
 class HiddenSecretsTest {
     @TempDir
     private Path folder;

@@ -119,7 +119,7 @@ public final class PlainEngine implements AutoCloseable {
             CommitPath path = isShadowed ? shadow.follow(databases, this::commands) : (effects, nowMs) -> {};
             CommitMode mode = commits.apply(CommitMode.async(path, slot -> 0, new NoReplicas()));
             Node node = engine.newNode(commands, Ownership.ALL_SLOTS, mode, new NoFiles());
-            new ConfiguredUsers(config, node.access().users(), node.access().rules()).load();
+            new ConfiguredUsers(config, node.access().users(), node.access().rules(), false).load();
 
             ClientService service =
                     new ClientService(engine, parts, List.of("127.0.0.1"), () -> new Dispatcher(node), text -> {});

@@ -24,7 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * With compact object headers, the optimizing compiler of Java 25.0.3 zeroes the first bytes of some copies
- * (JDK-8380060). The shipped limits of inlining hide the pattern of this test. Users may edit them, so they are left out.
+ * (JDK-8380060). The shipped limits of inlining hide the pattern of this test. Users may edit them, so they are left
+ * out.
  */
 @Timeout(120)
 class ObjectHeadersTest {

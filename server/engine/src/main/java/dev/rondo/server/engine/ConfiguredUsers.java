@@ -29,9 +29,12 @@ public final class ConfiguredUsers {
     private final Config config;
     private final Users users;
     private final AclRules aclRules;
+    private final boolean hasPeers;
     private volatile List<User> rewritten = List.of();
 
-    public ConfiguredUsers(Config config, Users users, AclRules aclRules) {
+    /** @param hasPeers whether the node shares its users with other nodes */
+    public ConfiguredUsers(Config config, Users users, AclRules aclRules, boolean hasPeers) {
+        this.hasPeers = hasPeers;
         this.config = config;
         this.users = users;
         this.aclRules = aclRules;
@@ -133,7 +136,7 @@ public final class ConfiguredUsers {
      */
     private boolean isAsRequirePassHasIt(User user) {
         // A cluster keeps the user anyway, and a new line would override the password file for ever.
-        boolean isKept = user.isDefault() && config.form().hasPeers() && !config.hasRulesForDefault();
+        boolean isKept = user.isDefault() && hasPeers && !config.hasRulesForDefault();
         return isKept
                 || User.defaultWith(config.get(Config.REQUIRE_PASS)).toString().equals(user.toString());
     }

@@ -6,7 +6,6 @@ import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.KeyspaceEvents;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.dispatch.OutputPolicy;
 import dev.rondo.server.dispatch.observer.Observers;
 import dev.rondo.server.encoding.FilterDefaults;
@@ -126,7 +125,7 @@ final class LiveConfig {
         }
         observers.recordLatency(config.get(Config.LATENCY_THRESHOLD_MS));
         observers.timeCommands(config.get(Config.LATENCY_TRACKING));
-        observers.load().measureSlots(config.get(Config.SLOT_STATS) && config.form() == Form.SHARDED);
+        observers.load().measureSlots(config.get(Config.SLOT_STATS) && databases.isSharded());
     }
 
     private EvictionRules evictionRules() {

@@ -181,7 +181,12 @@ final class NodeAssembly {
         BindAddresses.afterRestart(sockets, next, config);
         ConfiguredTls.check(next);
         next.renames().of(core.node().commands().commands());
-        new ConfiguredUsers(next, new Users(), core.node().access().rules()).load();
+        new ConfiguredUsers(
+                        next,
+                        new Users(),
+                        core.node().access().rules(),
+                        next.form().hasPeers())
+                .load();
     }
 
     /** See {@link NodeLifecycle#ownJvm}. */

@@ -28,7 +28,10 @@ record StartSequence(NodeForm form, ClientService service, Ports ports, BackupSc
         CoreParts core = form.core();
         Node node = core.node();
         ConfiguredUsers users = new ConfiguredUsers(
-                core.config, node.access().users(), node.access().rules());
+                core.config,
+                node.access().users(),
+                node.access().rules(),
+                core.config.form().hasPeers());
         users.load();
         form.prepare(users);
         service.applyDirectives();

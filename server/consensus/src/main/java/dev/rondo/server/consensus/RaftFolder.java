@@ -6,7 +6,6 @@ import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
-import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
@@ -122,12 +121,10 @@ public record RaftFolder(Path path) {
                 WriteAheadLog.open(runtime, wal(), requireNonNull(cluster.cluster()), PeerTable.number(node))) {
             List<MemberId> voters = List.of(new MemberIdFile(departures(), wal.self(), true).in(0));
             Snapshot first = new Snapshot(1, 1, new Members(voters, List.of())); // index 0 would mean "empty"
-            Output start = new Output(
-                    1, 1, new HardState(1, null), first, List.of(), List.of(), List.of(), List.of(), 0, null, null);
             List<GroupStore.Change> changes = new ArrayList<>();
             for (int group = 0; group < groups; group++) {
                 source.write(group, files.file(group, first));
-                changes.add(new GroupStore.Step(group, start));
+                changes.add(GroupStore.Step.beginning(group, new HardState(1, null), first));
             }
             Folders.force(checkpoints());
             wal.write(changes);

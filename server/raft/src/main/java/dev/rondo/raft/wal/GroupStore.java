@@ -1,12 +1,14 @@
 package dev.rondo.raft.wal;
 
 import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.Output;
 import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps what the Raft groups of a node must remember. One thread at a time may write or read.
@@ -21,7 +23,24 @@ public interface GroupStore extends AutoCloseable {
     }
 
     /** The parts of an output that must be stored: hard state, restored checkpoint and entries, in this order. */
-    record Step(int group, Output output) implements Change {}
+    record Step(int group, Output output) implements Change {
+        /** The first step of a group that does not run, with a log that begins after a checkpoint. */
+        public static Step beginning(int group, HardState hardState, Snapshot checkpoint) {
+            return storing(group, hardState, checkpoint, List.of());
+        }
+
+        /** A further step of such a group. */
+        public static Step appending(int group, List<Entry> entries) {
+            return storing(group, null, null, entries);
+        }
+
+        private static Step storing(
+                int group, @Nullable HardState hardState, @Nullable Snapshot restore, List<Entry> entries) {
+            return new Step(
+                    group,
+                    new Output(0, 0, hardState, restore, entries, List.of(), List.of(), List.of(), 0, null, null));
+        }
+    }
 
     /**
      * A checkpoint counts from now on. The entries up to its index are no longer needed. The caller keeps the content

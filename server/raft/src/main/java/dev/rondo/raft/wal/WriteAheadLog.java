@@ -8,6 +8,7 @@ import dev.rondo.raft.node.Checkpoint;
 import dev.rondo.raft.wal.SegmentHeader.Identity;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -93,9 +94,29 @@ public final class WriteAheadLog implements GroupStore {
     public static WriteAheadLog open(NodeRuntime runtime, Path folder, String cluster, long node, WriteRetry retry)
             throws IOException {
         WalFolder files = new RetryingFolder(DiskFolder.open(folder), retry);
-        int segmentBytes = runtime.limit("wal-segment-bytes", SEGMENT_BYTES, 4096);
-        Executor deletions = task -> runtime.spawn("raft-log-delete", task);
-        return open(runtime, files, cluster, node, segmentBytes, runtime.secureRandom(), deletions);
+        return open(runtime, files, cluster, node, segmentBytes(runtime), runtime.secureRandom(), deletions(runtime));
+    }
+
+    /**
+     * Creates a WAL for a member that exists. The caller must fill it with all that the member has stored, and then
+     * replace the member's WAL by it.
+     */
+    public static WriteAheadLog create(NodeRuntime runtime, Path folder, String cluster, MemberId member)
+            throws IOException {
+        WalFolder files = DiskFolder.open(Files.createDirectory(folder));
+        RandomGenerator random = runtime.secureRandom();
+        SegmentHeader first = new SegmentHeader(new Identity(cluster, member), 0, random.nextLong());
+        WalRecovery empty = WalRecovery.read(files);
+        return new WriteAheadLog(runtime, files, segmentBytes(runtime), random, deletions(runtime), empty, first)
+                .begin(null);
+    }
+
+    private static int segmentBytes(NodeRuntime runtime) {
+        return runtime.limit("wal-segment-bytes", SEGMENT_BYTES, 4096);
+    }
+
+    private static Executor deletions(NodeRuntime runtime) {
+        return task -> runtime.spawn("raft-log-delete", task);
     }
 
     static WriteAheadLog open(
@@ -117,14 +138,17 @@ public final class WriteAheadLog implements GroupStore {
                     + " of cluster " + cluster);
         }
         SegmentHeader next = new SegmentHeader(identity, found.end(), random.nextLong());
-        WriteAheadLog log = new WriteAheadLog(runtime, folder, segmentBytes, random, deletions, found, next);
+        return new WriteAheadLog(runtime, folder, segmentBytes, random, deletions, found, next).begin(newest);
+    }
+
+    private WriteAheadLog begin(@Nullable SegmentHeader previous) throws IOException {
         try {
-            log.beginSegment(newest);
-            log.sync();
-            return log;
+            beginSegment(previous);
+            sync();
+            return this;
         } catch (IOException | RuntimeException e) {
-            runtime.join(log.deleter.stop());
-            log.writer.close();
+            runtime.join(deleter.stop());
+            writer.close();
             throw e;
         }
     }

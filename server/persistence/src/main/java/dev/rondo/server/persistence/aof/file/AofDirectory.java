@@ -4,7 +4,10 @@ import static java.util.Objects.requireNonNull;
 
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
+import dev.rondo.server.rdb.RdbFileReader;
+import dev.rondo.server.rdb.RdbFormatException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -65,6 +68,29 @@ public final class AofDirectory {
      */
     public static AofDirectory openToReplace(Path dataFolder, String folderName, String logName) throws IOException {
         return open(dataFolder, folderName, logName, false);
+    }
+
+    /**
+     * Reads the files of an AOF without running its commands. Changes nothing.
+     *
+     * @throws IOException if a file is missing or damaged. A torn end is no damage
+     */
+    public static void check(Path dataFolder, String folderName, String logName) throws IOException {
+        AofDirectory directory = new AofDirectory(dataFolder.resolve(folderName), logName);
+        if (!Files.isDirectory(directory.folder)) {
+            return;
+        }
+        directory.load();
+        directory.checkFiles();
+        Path base = directory.base();
+        if (base != null && base.toString().endsWith(".rdb")) {
+            try (InputStream in = Files.newInputStream(base)) {
+                RdbFileReader.checkBeginning(in, Files.size(base));
+            } catch (RdbFormatException e) {
+                throw new CorruptAofException(base + " is damaged: " + e.getMessage());
+            }
+        }
+        directory.readIncrements(_ -> {}, AofReader::inspect);
     }
 
     private static AofDirectory open(Path dataFolder, String folderName, String logName, boolean takesOver)
@@ -220,12 +246,21 @@ public final class AofDirectory {
      * @throws CorruptAofException if a file is damaged. The consumer has got everything before the damage
      */
     public List<AofEnd> readIncrements(AofReader.Consumer consumer) throws IOException {
+        return readIncrements(consumer, AofReader::recover);
+    }
+
+    /** {@link AofReader#recover} or {@link AofReader#inspect}. */
+    private interface Reading {
+        AofEnd read(Path file, AofReader.Consumer consumer, boolean mayFollowLoss) throws IOException;
+    }
+
+    private List<AofEnd> readIncrements(AofReader.Consumer consumer, Reading reading) throws IOException {
         List<AofEnd> ends = new ArrayList<>();
         List<Path> files = increments();
         for (Path each : files) {
             AofEnd end = ends.stream().anyMatch(AofEnd::isAtLoss)
                     ? AofEnd.atLoss(each, 0, Files.size(each))
-                    : AofReader.recover(each, new AfterWholeFiles(ends, each, consumer), each.equals(files.get(0)));
+                    : reading.read(each, new AfterWholeFiles(ends, each, consumer), each.equals(files.get(0)));
             if (end.isTorn() || end.isAtLoss()) {
                 ends.add(end);
             }

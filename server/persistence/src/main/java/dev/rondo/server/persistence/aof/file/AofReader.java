@@ -111,6 +111,13 @@ public final class AofReader {
         }
     }
 
+    /** As {@link #recover}, but writes nothing. */
+    static AofEnd inspect(Path file, Consumer consumer, boolean mayFollowLoss) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            return new AofReader(file, new AofInput(channel, 0), consumer, mayFollowLoss).readAll();
+        }
+    }
+
     /**
      * After a failed fsync, Linux counts pages as clean that the disk lacks. They can still be read, and each later
      * fsync succeeds without them. So the bytes that the last process has not confirmed are written again, in place.

@@ -7,10 +7,7 @@ package dev.rondo.membership;
  * <p>Nodes learn of a new version at slightly different times. So a node always reads all formats that it knows.
  */
 public record ClusterVersion(int number) implements Comparable<ClusterVersion> {
-    /**
-     * The only version of this release. The lower numbers belong to development builds. This release refuses their
-     * nodes and data folders.
-     */
+    /** The only version that this release speaks. It refuses older nodes, and migrates their data folders. */
     public static final ClusterVersion CURRENT = new ClusterVersion(4);
 
     /** Whether this version includes the formats that came with the other one. */

@@ -77,6 +77,7 @@ class ArchitectureTest {
             List.of("cluster"),
             // Only the assembly knows these, and so the rest knows data types only through their seam.
             List.of("types", "modules", "consensus", "gateway", "relay", "metrics.node"),
+            List.of("migration"),
             List.of("bootstrap"),
             List.of(""), // the public API
             List.of("cli"));
@@ -132,6 +133,16 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .belongToAnyOf(Form.class);
+
+    @ArchTest
+    static final ArchRule onlyAStartAndARecoveryMigrate = noClasses()
+            .that()
+            .resideOutsideOfPackages(SERVER + "migration", SERVER + "bootstrap.recovery")
+            .and()
+            .haveNameNotMatching(".*\\.(bootstrap\\.NodeLifecycle|cli\\.Recover)")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage(SERVER + "migration");
 
     @ArchTest
     static final ArchRule thePlannerKnowsNoNetwork = noClasses()

@@ -3,6 +3,7 @@ package dev.rondo.server.cli;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.recovery.Recovery;
 import dev.rondo.server.config.Form;
+import dev.rondo.server.migration.MigratedCopies;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
@@ -56,8 +57,9 @@ final class Recover {
 
     /** Returns the exit code. */
     static int run(ParseResult options, PrintStream out, PrintStream err) {
-        try {
-            recover(options, out);
+        try (MigratedCopies migrated =
+                new MigratedCopies(NodeRuntime.system(), Path.of(System.getProperty("java.io.tmpdir")))) {
+            recover(options, migrated, out);
             return 0;
         } catch (AccessDeniedException e) {
             err.println("rondo: no permission for " + e.getFile() + "; run this as the user of the nodes");
@@ -73,14 +75,14 @@ final class Recover {
         return 1;
     }
 
-    private static void recover(ParseResult options, PrintStream out) throws IOException {
+    private static void recover(ParseResult options, MigratedCopies migrated, PrintStream out) throws IOException {
         boolean isToFile = options.hasMatchedOption(TO_FILE);
         if (isToFile == options.hasMatchedOption(TO_DIR)) {
             throw new IOException("recover needs either " + TO_DIR + " or " + TO_FILE);
         }
         Path target = options.matchedOptionValue(isToFile ? TO_FILE : TO_DIR, Path.of(""));
         Path[] folders = options.matchedPositionalValue(0, new Path[0]);
-        Recovery recovery = new Recovery(NodeRuntime.system(), List.of(folders), System.currentTimeMillis());
+        Recovery recovery = new Recovery(NodeRuntime.system(), List.of(folders), migrated, System.currentTimeMillis());
         recovery.damagedLogs().forEach(out::println);
         if (!recovery.report().missing().isEmpty() && !options.hasMatchedOption(ALLOW_MISSING)) {
             recovery.report().findings().forEach(out::println);

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** The data folders of development builds. The first ones wrote no label, the later ones the versions 1 to 3. */
+/** The data folders that are too old for a migration. They have no label, or the version 1 or 2. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OlderFolderTest {
     private static final List<String[]> FORMS = List.of(
@@ -37,7 +37,7 @@ class OlderFolderTest {
     Path parent;
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "#rondo-format node-id 1\n", "#rondo-format node-id 3\n"})
+    @ValueSource(strings = {"", "#rondo-format node-id 1\n", "#rondo-format node-id 2\n"})
     void theFolderOfAClusterIsRefusedAndStaysAsItIs(String label) throws IOException {
         Path folder = parent.resolve("old");
         Files.writeString(Files.createDirectories(folder.resolve("raft/log")).resolve("segment"), "a torn write");

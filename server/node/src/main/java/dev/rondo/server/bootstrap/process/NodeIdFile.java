@@ -72,9 +72,13 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
                     file + " names no cluster version: it is damaged, or an older build wrote it" + MOVE_THE_KEYS);
         }
         int version = label.getAsInt();
-        if (version < supported.lowest() || version > supported.highest()) {
+        if (version < supported.lowest()) {
+            throw new IOException(
+                    folder + " has cluster version " + version + ", which this build can't migrate" + MOVE_THE_KEYS);
+        }
+        if (version > supported.highest()) {
             throw new IOException(folder + " has cluster version " + version + ", but this build supports only "
-                    + supported + (version < supported.lowest() ? MOVE_THE_KEYS : "; start the release that wrote it"));
+                    + supported + "; start the release that wrote it");
         }
     }
 

@@ -10,6 +10,7 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.consensus.StoredGroup;
 import dev.rondo.server.file.Folders;
+import dev.rondo.server.migration.MigratedCopies;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.state.StateDocument;
 import dev.rondo.server.state.StateFile;
@@ -39,12 +40,13 @@ public final class Recovery {
     /**
      * Reads the folders through.
      *
+     * @param migrated must stay open until the result is written
      * @throws IOException with a sentence for the user
      */
-    public Recovery(NodeRuntime runtime, List<Path> paths, long nowMs) throws IOException {
+    public Recovery(NodeRuntime runtime, List<Path> paths, MigratedCopies migrated, long nowMs) throws IOException {
         this.runtime = runtime;
         for (Path path : paths) {
-            SurvivingFolder folder = SurvivingFolder.read(path);
+            SurvivingFolder folder = SurvivingFolder.read(path, migrated);
             folders.add(folder);
             if (!folder.raft().cluster().equals(folders.get(0).raft().cluster())) {
                 throw new IOException(paths.get(0) + " and " + path + " belong to different clusters");

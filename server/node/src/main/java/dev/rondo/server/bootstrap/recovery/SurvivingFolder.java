@@ -8,6 +8,8 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.consensus.RaftFolder;
 import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.migration.MigratedCopies;
+import dev.rondo.server.migration.Migration;
 import dev.rondo.server.state.StateDocument;
 import dev.rondo.server.state.StateFile;
 import java.io.IOException;
@@ -18,21 +20,27 @@ import java.util.stream.Stream;
 
 /** The data folder of a stopped node with Raft groups. It is only read. */
 record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocument state) {
-    /** @throws IOException with a sentence for the user */
-    static SurvivingFolder read(Path path) throws IOException {
+    /**
+     * @param copies has the Raft files if the folder is of an older cluster version
+     * @throws IOException with a sentence for the user
+     */
+    static SurvivingFolder read(Path path, MigratedCopies copies) throws IOException {
         if (!Files.isDirectory(path)) {
             throw new IOException(path + " is not a folder");
         }
-        NodeIdFile.checkVersion(path, ProtocolVersions.SUPPORTED);
+        boolean isOld = Migration.isNeeded(path);
+        if (!isOld) {
+            NodeIdFile.checkVersion(path, ProtocolVersions.SUPPORTED);
+        }
         if (DataDirectory.isInUse(path)) {
             throw new IOException("a node runs on " + path + "; stop it first");
         }
         Form form = GroupScheme.ONE_GROUP.folderIn(path).hasCluster() ? Form.REPLICATED : Form.SHARDED;
-        Path raft = schemeOf(form).folderIn(path).path();
-        if (!Files.isDirectory(raft)) {
+        if (!Files.isDirectory(schemeOf(form).folderIn(path).path())) {
             throw new IOException(path + " has no data of commit mode raft" + adviceFor(path));
         }
-        return new SurvivingFolder(path, form, new RaftFolder(raft).read(), stateOf(path));
+        RaftFolder groups = schemeOf(form).folderIn(isOld ? copies.of(path) : path);
+        return new SurvivingFolder(path, form, groups.read(), stateOf(path));
     }
 
     private static StateDocument stateOf(Path path) throws IOException {

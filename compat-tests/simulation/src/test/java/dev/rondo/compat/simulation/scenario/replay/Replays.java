@@ -13,6 +13,7 @@ import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.bootstrap.recovery.Recovery;
+import dev.rondo.server.migration.MigratedCopies;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,13 +55,18 @@ final class Replays {
     static Recovered recover(Scenario scenario, Machine... dead) throws IOException {
         Simulation simulation = scenario.simulation();
         List<Path> folders = Stream.of(dead).map(Cluster::folderOf).toList();
-        Recovery recovery =
-                new Recovery(simulation.runtime(), folders, simulation.runtime().wallMs());
         Cluster single = scenario.prepare(Form.SINGLE, Mode.ASYNC, 1);
         Machine server = single.node(0);
-        recovery.writeFile(folderOf(server).resolve("dump.rdb"));
-        server.start();
-        single.awaitWhole();
-        return new Recovered(recovery.report().damagedKeys(), single.connect(server));
+        try (MigratedCopies migrated = new MigratedCopies(simulation.runtime(), folderOf(server))) {
+            Recovery recovery = new Recovery(
+                    simulation.runtime(),
+                    folders,
+                    migrated,
+                    simulation.runtime().wallMs());
+            recovery.writeFile(folderOf(server).resolve("dump.rdb"));
+            server.start();
+            single.awaitWhole();
+            return new Recovered(recovery.report().damagedKeys(), single.connect(server));
+        }
     }
 }

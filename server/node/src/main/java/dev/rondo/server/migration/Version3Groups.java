@@ -1,0 +1,213 @@
+package dev.rondo.server.migration;
+
+import dev.rondo.raft.core.Entry;
+import dev.rondo.raft.core.Members;
+import dev.rondo.raft.core.Snapshot;
+import dev.rondo.raft.core.StoredState;
+import dev.rondo.raft.node.Records;
+import dev.rondo.raft.wal.GroupStore;
+import dev.rondo.raft.wal.WalReader;
+import dev.rondo.raft.wal.WriteAheadLog;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.consensus.GroupScheme;
+import dev.rondo.server.consensus.checkpoint.CheckpointFolder;
+import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.file.Folders;
+import dev.rondo.server.replication.stream.RecordWriter;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/**
+ * Rewrites the WAL and the checkpoints of one node from cluster version 3 to 4.
+ *
+ * <p>A node can't know which of its last entries are committed. So it applies none of them. Each entry keeps its index
+ * and its term, and only its records are translated. All nodes get the same bytes for an entry, and Raft then decides
+ * as it would have in the old build. Only {@link #BATCH_BYTES} of a log are in memory at a time.
+ */
+final class Version3Groups {
+    private static final long BATCH_BYTES = 8 << 20;
+    private static final String LOG = "log";
+    private static final String CHECKPOINTS = "checkpoints";
+    private static final String DEPARTURES = "departures";
+    private static final String CLUSTER = "cluster";
+
+    /** The functions of cluster version 1. The cluster's state has had them since version 2. */
+    private static final String LIBRARIES = "libraries";
+
+    private final GroupScheme scheme;
+    private final Path folder;
+
+    /** The new files, until they replace the old ones. The old build ignores this folder. */
+    private final Path prepared;
+
+    Version3Groups(GroupScheme scheme, Path dataFolder) {
+        this.scheme = scheme;
+        this.folder = scheme.folderIn(dataFolder).path();
+        this.prepared = folder.resolve("migration");
+    }
+
+    /** Writes the new files beside the old ones, and returns when they are on disk. */
+    void prepare(NodeRuntime runtime) throws IOException {
+        discard();
+        write(runtime, prepared);
+    }
+
+    void discard() throws IOException {
+        Folders.delete(prepared);
+    }
+
+    /** Puts the prepared files in place of the old ones. Can be repeated after a crash. */
+    void replace() throws IOException {
+        if (!Files.exists(prepared)) {
+            return;
+        }
+        for (String name : List.of(LOG, CHECKPOINTS)) {
+            if (Files.exists(prepared.resolve(name))) {
+                Folders.delete(folder.resolve(name));
+                Folders.force(folder);
+                Files.move(prepared.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+                Folders.force(folder);
+                Folders.force(prepared);
+            }
+        }
+        Files.deleteIfExists(folder.resolve(LIBRARIES));
+        Files.delete(prepared);
+        Folders.force(folder);
+    }
+
+    /** Writes all Raft files into another data folder. */
+    void copyTo(NodeRuntime runtime, Path dataFolder) throws IOException {
+        Path target = scheme.folderIn(dataFolder).path();
+        write(runtime, target);
+        if (Files.exists(target) && Files.exists(folder.resolve(DEPARTURES))) {
+            Files.write(target.resolve(DEPARTURES), Files.readAllBytes(folder.resolve(DEPARTURES)));
+        }
+    }
+
+    private void write(NodeRuntime runtime, Path target) throws IOException {
+        WalReader old = Files.isDirectory(folder.resolve(LOG)) ? WalReader.open(folder.resolve(LOG)) : null;
+        if (old == null) {
+            return; // the node has never belonged to a group
+        }
+        FileFormat.RAFT_CLUSTER.read(folder.resolve(CLUSTER));
+        Path checkpoints = Folders.create(target.resolve(CHECKPOINTS));
+        try (WriteAheadLog wal = WriteAheadLog.create(runtime, target.resolve(LOG), old.cluster(), old.member())) {
+            for (Map.Entry<Integer, StoredState> each : old.groups().entrySet()) {
+                new Group(each.getKey(), each.getValue(), old, wal, checkpoints).write();
+            }
+        }
+        Folders.force(checkpoints);
+    }
+
+    /** One group on its way from the old WAL to the new one. */
+    private final class Group {
+        private final int number;
+        private final StoredState state;
+        private final WalReader old;
+        private final WriteAheadLog wal;
+        private final Function<Snapshot, Path> newCheckpoint;
+        private final Path checkpoint;
+        private final boolean hasCheckpoint;
+
+        Group(int number, StoredState state, WalReader old, WriteAheadLog wal, Path checkpoints) {
+            this.number = number;
+            this.state = state;
+            this.old = old;
+            this.wal = wal;
+            this.newCheckpoint = snapshot -> CheckpointFolder.file(checkpoints, number, snapshot);
+            this.checkpoint = CheckpointFolder.file(folder.resolve(CHECKPOINTS), number, state.snapshot());
+            this.hasCheckpoint = state.snapshot().index() > 0;
+        }
+
+        void write() throws IOException {
+            try {
+                if (scheme == GroupScheme.ONE_GROUP) {
+                    writeReplicated();
+                } else {
+                    writeSharded();
+                }
+            } catch (IllegalArgumentException | IllegalStateException e) {
+                throw new IOException(
+                        "the log of group " + number + " in " + folder + " is damaged: " + e.getMessage(), e);
+            }
+        }
+
+        private void writeReplicated() throws IOException {
+            if (hasCheckpoint) {
+                Version3Checkpoint.open(checkpoint).copyTo(newCheckpoint.apply(state.snapshot()));
+            }
+            writeLog(state.snapshot(), Version3Records::ofReplicatedServer);
+        }
+
+        private void writeSharded() throws IOException {
+            if (!hasCheckpoint) {
+                writeLog(state.snapshot(), Version3Offsets.ofNewGroup(number)::translate);
+                return;
+            }
+            Version3Checkpoint keys = Version3Checkpoint.open(checkpoint);
+            Version3Offsets offsets = new Version3Offsets(number, keys.sequences());
+            Snapshot start = lastEntryInCheckpoint(offsets);
+            keys.copyTo(newCheckpoint.apply(start), offsets.ofCheckpoint());
+            writeLog(start, offsets::translate);
+        }
+
+        /**
+         * A checkpoint can have the changes of entries after its index, which are then committed. If it is ahead of the
+         * whole log, nothing tells the offsets of these entries. So the new checkpoint replaces them.
+         */
+        private Snapshot lastEntryInCheckpoint(Version3Offsets offsets) throws IOException {
+            Snapshot last = state.snapshot();
+            Members members = last.members();
+            for (long index = last.index() + 1; index <= state.lastIndex(); index++) {
+                Entry entry = old.read(number, index, 1).getFirst();
+                switch (entry.content()) {
+                    case Entry.TermStart _ -> {}
+                    case Members changed -> members = changed;
+                    case Entry.Command command -> {
+                        if (!offsets.checkpointHasAll(recordsOf(command))) {
+                            return last;
+                        }
+                        last = new Snapshot(index, entry.term(), members);
+                    }
+                }
+            }
+            return last;
+        }
+
+        private void writeLog(Snapshot start, Function<ByteBuffer, RecordWriter> translation) throws IOException {
+            wal.write(List.of(GroupStore.Step.beginning(number, state.hardState(), start)));
+            for (long index = start.index() + 1; index <= state.lastIndex(); ) {
+                List<Entry> entries = old.read(number, index, BATCH_BYTES).stream()
+                        .map(entry -> translate(entry, translation))
+                        .toList();
+                wal.write(List.of(GroupStore.Step.appending(number, entries)));
+                index = entries.getLast().index() + 1;
+            }
+        }
+    }
+
+    private static Entry translate(Entry entry, Function<ByteBuffer, RecordWriter> translation) {
+        return switch (entry.content()) {
+            case Entry.TermStart _, Members _ -> entry;
+            case Entry.Command command -> {
+                ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+                for (ByteBuffer old : recordsOf(command)) {
+                    RecordWriter record = translation.apply(old);
+                    bytes.writeBytes(Records.entryOf(record.contentBytes(), record::copyContent));
+                }
+                yield new Entry(entry.index(), entry.term(), new Entry.Command(ByteBuffer.wrap(bytes.toByteArray())));
+            }
+        };
+    }
+
+    private static Iterable<ByteBuffer> recordsOf(Entry.Command command) {
+        return Records.of(List.of(command.bytes()));
+    }
+}

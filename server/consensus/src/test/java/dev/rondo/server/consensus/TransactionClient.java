@@ -103,8 +103,7 @@ final class TransactionClient implements SlotTransactions.Work {
         return requireNonNull(reply);
     }
 
-    @Nullable
-    String error() {
+    @Nullable String error() {
         return error;
     }
 

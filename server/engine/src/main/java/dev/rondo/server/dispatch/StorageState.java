@@ -14,8 +14,7 @@ public interface StorageState {
     boolean isLoading();
 
     /** The error for writes if they can't be kept on disk; null if they can. */
-    @Nullable
-    String refusal();
+    @Nullable String refusal();
 
     /** Whether the AOF takes no more changes. */
     boolean hasAofFailed();

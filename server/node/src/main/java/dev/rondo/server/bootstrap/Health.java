@@ -67,8 +67,7 @@ final class Health {
     }
 
     /** Why the node does not serve, as a sentence; null if it does. */
-    @Nullable
-    String outage() {
+    @Nullable String outage() {
         String outage = outage(true);
         return outage != null ? outage : form.linkFault();
     }
@@ -78,8 +77,7 @@ final class Health {
      * whether other nodes can depend on this one: a node that was replaced, or has a failing disk, needs traffic while
      * it has slots.
      */
-    @Nullable
-    String whyNotReady() {
+    @Nullable String whyNotReady() {
         boolean servesNoSlot = databases.get(0).keyCounts().slots(KeyCounts.Holding.SERVED) == 0;
         String outage = outage(servesNoSlot);
         if (outage != null) {
@@ -112,8 +110,7 @@ final class Health {
         return form.outage(mustBeDependable);
     }
 
-    @Nullable
-    String pendingWork() {
+    @Nullable String pendingWork() {
         return form.pendingWork();
     }
 }

@@ -33,8 +33,7 @@ final class ServedClients {
         this.waiting = waiting;
     }
 
-    @Nullable
-    ServedClient find(Connection connection) {
+    @Nullable ServedClient find(Connection connection) {
         return clients.get(connection);
     }
 

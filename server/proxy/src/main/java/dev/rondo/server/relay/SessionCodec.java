@@ -155,8 +155,7 @@ final class SessionCodec {
      *
      * @return why the client must be disconnected; null if it can go on
      */
-    @Nullable
-    String restore(Client client, Session session) {
+    @Nullable String restore(Client client, Session session) {
         if (session.getId() != 0 && !node.clients().continueAs(client, session.getId(), session.getConnectedAtMs())) {
             return "its id is in use";
         }

@@ -26,8 +26,7 @@ public interface Group {
     boolean isPrimary();
 
     /** This node if it {@link #isPrimary}. Otherwise the primary that was heard last; null if it is silent. */
-    @Nullable
-    Member primary();
+    @Nullable Member primary();
 
     /** The Raft term of the last known primary; 0 before the first one. */
     long term();

@@ -46,8 +46,7 @@ import org.jspecify.annotations.Nullable;
 public final class PrimaryAndReplica {
     /** Runs an effect on the replica: see {@link Replayer#apply}. */
     public interface Applier {
-        @Nullable
-        String apply(Slot slot, long version, long nowMs, byte[][] command, BorrowedValue value);
+        @Nullable String apply(Slot slot, long version, long nowMs, byte[][] command, BorrowedValue value);
     }
 
     static final long NOW_MS = 1_700_000_000_000L;

@@ -694,8 +694,7 @@ public final class MemoryCluster {
             return condition.decide();
         }
 
-        @Nullable
-        String error() {
+        @Nullable String error() {
             return condition.error(0, commits);
         }
     }

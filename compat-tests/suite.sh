@@ -182,6 +182,7 @@ choose_tier() {
             others=server/junit,compat-tests/checks,compat-tests/smoke
             build_goals="-pl $others,compat-tests/simulation -am package"
             goals="-DskipShading -pl $others -am verify"
+            export RONDO_CLASS_ARCHIVE=no # it would take longer to record than it saves these few nodes
             excluded=slow,redis,$(echo "$optional_tags" | tr ' ' ,)
             record "not run: The format check, static analysis, the slow cluster tests, and all that needs more than a" \
                 "JDK: Redis and Valkey, other clients, applications, the browser, packages. ./rondo test all runs them."

@@ -14,6 +14,10 @@
   <name>Rondo test kit</name>
   <description>Starts nodes and Redis servers as processes, and talks to them</description>
 
+  <properties>
+    <test.forks>1</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.rondo</groupId>

@@ -19,6 +19,7 @@
     <junit.version>5.14.4</junit.version>
     <spring.version>6.2.19</spring.version>
     <spring-boot.version>3.5.16</spring-boot.version>
+    <test.forks>1</test.forks>
     <!-- Renaming the libraries takes long. ./rondo test leaves it out unless it runs ShadedJarIT. -->
     <skipShading>false</skipShading>
     <maven.antrun.skip>${skipShading}</maven.antrun.skip>

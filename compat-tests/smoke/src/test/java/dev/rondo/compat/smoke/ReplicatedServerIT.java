@@ -5,8 +5,7 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 import redis.clients.jedis.RedisClient;
 
 /** A replicated server of three nodes from the launcher, with the plain client of Jedis. */
@@ -14,9 +13,18 @@ import redis.clients.jedis.RedisClient;
 class ReplicatedServerIT {
     private final Orders orders = new Orders();
 
-    @ParameterizedTest
-    @ValueSource(strings = {"async", "raft"})
-    void aReplicaTakesOverFromAKilledPrimaryWhichThenReturns(String mode) {
+    @Test
+    void aReplicaTakesOverFromAKilledPrimaryWhichThenReturns() {
+        killAndRestartThePrimary("async");
+    }
+
+    @Test
+    @Tag("slow")
+    void itDoesSoInModeRaftToo() {
+        killAndRestartThePrimary("raft");
+    }
+
+    private void killAndRestartThePrimary(String mode) {
         try (RondoGroup group = RondoGroup.startOf(
                 RondoNodes.commandLineOfLauncherWithoutC2(), 3, port -> List.of("--commit-mode", mode))) {
             try (RedisClient redis = clientOf(group.replicas().get(0))) {

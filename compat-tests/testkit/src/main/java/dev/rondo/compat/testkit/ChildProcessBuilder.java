@@ -30,6 +30,7 @@ public final class ChildProcessBuilder {
             "TMPDIR",
             "RONDO_PYTHON",
             "RONDO_JAVA_OPTS",
+            "RONDO_CLASS_ARCHIVE",
             "RONDO_MVN_OPTS",
             "MAVEN_OPTS",
             "MAVEN_ARGS");

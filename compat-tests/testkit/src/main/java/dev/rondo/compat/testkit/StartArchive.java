@@ -23,7 +23,7 @@ public final class StartArchive {
 
     private StartArchive() {}
 
-    /** Empty if this JVM cannot make an archive. */
+    /** Empty if this JVM cannot make an archive, or with {@code RONDO_CLASS_ARCHIVE=no}. */
     public static Optional<Path> file() {
         return FILE;
     }
@@ -40,6 +40,9 @@ public final class StartArchive {
     }
 
     private static Optional<Path> prepare() {
+        if ("no".equals(System.getenv("RONDO_CLASS_ARCHIVE"))) {
+            return Optional.empty();
+        }
         Path root = RepositoryRoot.find();
         ChildProcessBuilder launcher = new ChildProcessBuilder(
                         root.resolve("rondo").toString(), "--version")

@@ -59,6 +59,21 @@ public record RaftFolder(Path path) {
         return path.resolve("departures");
     }
 
+    /**
+     * Reads the small files beside the WAL as a starting node does. Changes nothing.
+     *
+     * @param first the identity in the WAL
+     * @param hasGroups whether the WAL has any
+     */
+    public void check(MemberId first, boolean hasGroups) throws IOException {
+        if (new ClusterFile(path).cluster() == null) {
+            throw new IOException(path.resolve(ClusterFile.NAME) + " is missing");
+        }
+        if (hasGroups || Files.exists(departures())) {
+            new MemberIdFile(departures(), first, false);
+        }
+    }
+
     /** Changes nothing on disk. */
     public Contents read() throws IOException {
         WalContents wal = WalContents.read(wal());

@@ -9,7 +9,7 @@ import dev.rondo.server.command.CommandTable;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.migration.Migration;
+import dev.rondo.server.migration.FolderMigration;
 import dev.rondo.server.replicated.Group;
 import java.io.IOException;
 import java.util.function.Supplier;
@@ -53,7 +53,7 @@ public final class NodeLifecycle implements AutoCloseable {
         StartupCleanup rollback = new StartupCleanup();
         rollback.add(directory, StopSequence::release);
         try {
-            Migration.run(platform.runtime(), config);
+            FolderMigration.run(platform.runtime(), config);
             return new NodeLifecycle(
                     new NodeAssembly(new NodeSetup(platform, config, addresses, directory, hooks, rollback, startNs)));
         } catch (StartException | RuntimeException | Error e) {
@@ -65,7 +65,7 @@ public final class NodeLifecycle implements AutoCloseable {
     /** Refuses a data folder of an unknown version. Must be called before anything is written to the folder. */
     public static void checkFolderVersion(Config config, TestHooks hooks) throws StartException {
         try {
-            if (!Migration.isNeeded(config.dir())) {
+            if (!FolderMigration.isNeeded(config.dir())) {
                 NodeIdFile.checkVersion(config.dir(), hooks.versions());
             }
         } catch (IOException e) {

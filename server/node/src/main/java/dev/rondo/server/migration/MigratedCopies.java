@@ -25,10 +25,11 @@ public final class MigratedCopies implements AutoCloseable {
      * @throws IOException with a sentence for the user
      */
     public Path of(Path folder) throws IOException {
-        Path copy = Files.createTempDirectory(temporaryFolder, "rondo-migration-");
+        Path copy = Files.createTempDirectory(
+                temporaryFolder, "rondo-copy-of-" + folder.toRealPath().getFileName() + "-");
         copies.add(copy);
         try {
-            Migration.copyGroups(runtime, folder, copy);
+            FolderMigration.copyGroups(runtime, folder, copy);
         } catch (IOException e) {
             if (Folders.isOutOfRoom(copy, e)) {
                 throw new IOException(

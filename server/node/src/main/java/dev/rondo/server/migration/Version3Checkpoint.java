@@ -37,6 +37,15 @@ final class Version3Checkpoint {
     /** The first two auxiliary fields of a sharded cluster, and the offset in the file after them. */
     private record Beginning(String positions, int end) {}
 
+    /** The file is missing, or its checksum is wrong. */
+    static final class DamagedException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private DamagedException(Path file, Exception cause) {
+            super(file + " is damaged or missing", cause);
+        }
+    }
+
     private Version3Checkpoint(Path file) {
         this.file = file;
     }
@@ -46,7 +55,7 @@ final class Version3Checkpoint {
         try {
             CheckpointFile.check(file);
         } catch (LoadException e) {
-            throw new IOException(file + " is damaged or missing", e);
+            throw new DamagedException(file, e);
         }
         FileFormat.RAFT_CHECKPOINT.checkVersion(file);
         return new Version3Checkpoint(file);

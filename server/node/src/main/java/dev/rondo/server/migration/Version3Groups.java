@@ -10,8 +10,8 @@ import dev.rondo.raft.wal.WalReader;
 import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.consensus.GroupScheme;
+import dev.rondo.server.consensus.RaftFolder;
 import dev.rondo.server.consensus.checkpoint.CheckpointFolder;
-import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.replication.stream.RecordWriter;
 import java.io.ByteArrayOutputStream;
@@ -23,6 +23,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Rewrites the WAL and the checkpoints of one node from cluster version 3 to 4.
@@ -33,10 +34,11 @@ import java.util.function.Function;
  */
 final class Version3Groups {
     private static final long BATCH_BYTES = 8 << 20;
+
+    // The names that version 3 has used.
     private static final String LOG = "log";
     private static final String CHECKPOINTS = "checkpoints";
     private static final String DEPARTURES = "departures";
-    private static final String CLUSTER = "cluster";
 
     /** The functions of cluster version 1. The cluster's state has had them since version 2. */
     private static final String LIBRARIES = "libraries";
@@ -56,7 +58,11 @@ final class Version3Groups {
     /** Writes the new files beside the old ones, and returns when they are on disk. */
     void prepare(NodeRuntime runtime) throws IOException {
         discard();
-        write(runtime, prepared);
+        WalReader old = openLog();
+        if (old != null) {
+            new RaftFolder(folder).check(old.member(), !old.groups().isEmpty());
+            write(runtime, old, prepared, false);
+        }
     }
 
     void discard() throws IOException {
@@ -82,25 +88,40 @@ final class Version3Groups {
         Folders.force(folder);
     }
 
-    /** Writes all Raft files into another data folder. */
+    /**
+     * Writes all Raft files into another data folder. A group with a damaged checkpoint gets neither that file nor its
+     * entries, so a recovery reports it and uses another node's copy.
+     */
     void copyTo(NodeRuntime runtime, Path dataFolder) throws IOException {
         Path target = scheme.folderIn(dataFolder).path();
-        write(runtime, target);
-        if (Files.exists(target) && Files.exists(folder.resolve(DEPARTURES))) {
+        WalReader old = openLog();
+        if (old == null) {
+            return;
+        }
+        write(runtime, old, target, true);
+        if (Files.exists(folder.resolve(DEPARTURES))) {
             Files.write(target.resolve(DEPARTURES), Files.readAllBytes(folder.resolve(DEPARTURES)));
         }
     }
 
-    private void write(NodeRuntime runtime, Path target) throws IOException {
-        WalReader old = Files.isDirectory(folder.resolve(LOG)) ? WalReader.open(folder.resolve(LOG)) : null;
-        if (old == null) {
-            return; // the node has never belonged to a group
-        }
-        FileFormat.RAFT_CLUSTER.read(folder.resolve(CLUSTER));
+    /** Returns null if the node has never belonged to a group. */
+    private @Nullable WalReader openLog() throws IOException {
+        return Files.isDirectory(folder.resolve(LOG)) ? WalReader.open(folder.resolve(LOG)) : null;
+    }
+
+    private void write(NodeRuntime runtime, WalReader old, Path target, boolean skipsDamage) throws IOException {
         Path checkpoints = Folders.create(target.resolve(CHECKPOINTS));
         try (WriteAheadLog wal = WriteAheadLog.create(runtime, target.resolve(LOG), old.cluster(), old.member())) {
             for (Map.Entry<Integer, StoredState> each : old.groups().entrySet()) {
-                new Group(each.getKey(), each.getValue(), old, wal, checkpoints).write();
+                Group group = new Group(each.getKey(), each.getValue(), old, wal, checkpoints);
+                try {
+                    group.write();
+                } catch (Version3Checkpoint.DamagedException e) {
+                    if (!skipsDamage) {
+                        throw e;
+                    }
+                    group.begin(group.state.snapshot());
+                }
             }
         }
         Folders.force(checkpoints);
@@ -159,8 +180,9 @@ final class Version3Groups {
         }
 
         /**
-         * A checkpoint can have the changes of entries after its index, which are then committed. If it is ahead of the
-         * whole log, nothing tells the offsets of these entries. So the new checkpoint replaces them.
+         * A checkpoint can include entries after its index. These are committed, so the new checkpoint gets the index
+         * of the last one, and the new log begins after it. Keeping them would need their offsets. Those can't be
+         * computed if the checkpoint also includes entries that this node's log lacks.
          */
         private Snapshot lastEntryInCheckpoint(Version3Offsets offsets) throws IOException {
             Snapshot last = state.snapshot();
@@ -171,7 +193,7 @@ final class Version3Groups {
                     case Entry.TermStart _ -> {}
                     case Members changed -> members = changed;
                     case Entry.Command command -> {
-                        if (!offsets.checkpointHasAll(recordsOf(command))) {
+                        if (!offsets.skipIfInCheckpoint(recordsOf(command))) {
                             return last;
                         }
                         last = new Snapshot(index, entry.term(), members);
@@ -181,8 +203,12 @@ final class Version3Groups {
             return last;
         }
 
-        private void writeLog(Snapshot start, Function<ByteBuffer, RecordWriter> translation) throws IOException {
+        void begin(Snapshot start) throws IOException {
             wal.write(List.of(GroupStore.Step.beginning(number, state.hardState(), start)));
+        }
+
+        private void writeLog(Snapshot start, Function<ByteBuffer, RecordWriter> translation) throws IOException {
+            begin(start);
             for (long index = start.index() + 1; index <= state.lastIndex(); ) {
                 List<Entry> entries = old.read(number, index, BATCH_BYTES).stream()
                         .map(entry -> translate(entry, translation))

@@ -42,10 +42,10 @@ final class Version3Offsets {
     }
 
     /**
-     * Whether the checkpoint has the changes of all records of an entry. If it has only the first ones, the translation
-     * must begin with this entry.
+     * Returns true if the checkpoint includes all records of an entry. Otherwise steps back to the entry's first record,
+     * and {@link #translate} must get that one next.
      */
-    boolean checkpointHasAll(Iterable<ByteBuffer> records) {
+    boolean skipIfInCheckpoint(Iterable<ByteBuffer> records) {
         int included = 0;
         for (ByteBuffer record : records) {
             Version3Records.Position position = Version3Records.positionOf(record);

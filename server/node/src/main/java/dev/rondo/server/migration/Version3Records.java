@@ -14,9 +14,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Translates the records of Raft logs from cluster version 3 to 4. It writes version 4 by itself, so that later changes
- * of the server's encoders leave this step as it is. Pure functions, which throw {@link IllegalArgumentException} for a
- * malformed record.
+ * Translates the records of Raft logs from cluster version 3 to 4. Pure functions, which throw
+ * {@link IllegalArgumentException} for a malformed record.
  *
  * <table>
  *   <caption>The fields after the kind</caption>
@@ -125,7 +124,8 @@ final class Version3Records {
                 }
                 yield withEffects(out, effects);
             }
-            case KEY_STATES -> withEffects(writeWithoutPosition(offset, 0), List.of()); // that process has ended
+            // Only the process that had asked for these keys has used them. The record still needs its offset.
+            case KEY_STATES -> withEffects(writeWithoutPosition(offset, 0), List.of());
             case SCRIPT -> begin(NEW_SCRIPT, offset).bytes(in.bytes());
             case SCRIPT_FLUSH -> begin(NEW_SCRIPT, offset);
             default -> throw unknown(kind);

@@ -23,6 +23,7 @@ import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.persistence.snapshot.CheckpointFile;
 import dev.rondo.server.rdb.RdbFileWriter;
 import dev.rondo.server.replication.stream.RecordWriter;
+import dev.rondo.server.resp.Ascii;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,7 +94,8 @@ class Version3GroupsTest {
     private Migrated migrate(Snapshot checkpoint, long ofSlot0, long ofSlot1, List<Entry> entries) throws IOException {
         Path raft = folder.resolve("raft");
         Path checkpoints = Files.createDirectories(raft.resolve("checkpoints"));
-        Files.write(raft.resolve("cluster"), FileFormat.RAFT_CLUSTER.label());
+        Files.write(raft.resolve("cluster"), FileFormat.RAFT_CLUSTER.withLabel(Ascii.bytes("c".repeat(40) + "\n")));
+        Files.write(raft.resolve("departures"), FileFormat.RAFT_DEPARTURES.withLabel(Ascii.bytes("0 ".repeat(64))));
         writeCheckpoint(CheckpointFolder.file(checkpoints, 0, checkpoint), ofSlot0, ofSlot1);
         try (WriteAheadLog wal = WriteAheadLog.create(NodeRuntime.system(), raft.resolve("log"), "cluster", SELF)) {
             wal.write(List.of(Step.beginning(0, VOTE, checkpoint), Step.appending(0, entries)));

@@ -100,6 +100,8 @@ public final class WriteAheadLog implements GroupStore {
     /**
      * Creates a WAL for a member that exists. The caller must fill it with all that the member has stored, and then
      * replace the member's WAL by it.
+     *
+     * @param folder must not exist yet
      */
     public static WriteAheadLog create(NodeRuntime runtime, Path folder, String cluster, MemberId member)
             throws IOException {

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.RedisClient;
@@ -131,6 +132,23 @@ class OldBuildsIT {
                         "aof_last_bgrewrite_status:ok"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--join", "--join --commit-mode raft", "--join --cluster-enabled no"})
+    void nodesOfTheSameClusterVersionUpgradeOneByOne(String options) throws IOException {
+        start(OldBuild.VERSION_4.commandLine(), "data", options);
+        for (int place = 0; place < ports.size(); place++) {
+            try (UnifiedJedis redis = connect(options)) {
+                IntStream.range(0, 100).forEach(i -> redis.incr("counter:" + i));
+            }
+            assertEquals(0, nodes.get(place).stop());
+            launch(RondoNodes.commandLine(), "data", place, options).awaitPong();
+            awaitCheck(RondoNodes.commandLine());
+        }
+        try (UnifiedJedis redis = connect(options)) {
+            IntStream.range(0, 100).forEach(i -> assertEquals("3", redis.get("counter:" + i)));
+        }
+    }
+
     @Test
     void aNodeOfAnotherClusterVersionIsRefusedInASentence() throws IOException {
         ServerProcess old = launch(OldBuild.VERSION_3.commandLine(), "data", 0, "--replicas 0")
@@ -161,12 +179,16 @@ class OldBuildsIT {
         }
         nodes.forEach(ServerProcess::awaitPong);
         if (options.contains("--join")) {
-            List<String> check = new ArrayList<>(program.subList(0, program.size() - 1));
-            check.addAll(List.of("admin", "--node", "127.0.0.1:" + ports.getFirst(), "check"));
-            await().atMost(PATIENCE)
-                    .ignoreExceptions()
-                    .until(() -> !Program.output(check, 60).isEmpty());
+            awaitCheck(program);
         }
+    }
+
+    private void awaitCheck(List<String> program) {
+        List<String> check = new ArrayList<>(program.subList(0, program.size() - 1));
+        check.addAll(List.of("admin", "--node", "127.0.0.1:" + ports.getFirst(), "check"));
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> !Program.output(check, 60).isEmpty());
     }
 
     private UnifiedJedis connect(String options) {

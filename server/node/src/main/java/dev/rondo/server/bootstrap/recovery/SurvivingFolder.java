@@ -8,8 +8,8 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.consensus.RaftFolder;
 import dev.rondo.server.file.FileFormat;
+import dev.rondo.server.migration.FolderMigration;
 import dev.rondo.server.migration.MigratedCopies;
-import dev.rondo.server.migration.Migration;
 import dev.rondo.server.state.StateDocument;
 import dev.rondo.server.state.StateFile;
 import java.io.IOException;
@@ -28,7 +28,7 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
         if (!Files.isDirectory(path)) {
             throw new IOException(path + " is not a folder");
         }
-        boolean isOld = Migration.isNeeded(path);
+        boolean isOld = FolderMigration.isNeeded(path);
         if (!isOld) {
             NodeIdFile.checkVersion(path, ProtocolVersions.SUPPORTED);
         }

@@ -12,7 +12,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.Folders;
-import dev.rondo.server.migration.Migration;
+import dev.rondo.server.migration.FolderMigration;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystem;
@@ -96,7 +96,7 @@ class InterruptedMigrationTest {
     }
 
     private static void migrate(FileSystem files) throws ConfigException, StartException {
-        Migration.run(NodeRuntime.system(), new Config(files).set("dir", "/data"));
+        FolderMigration.run(NodeRuntime.system(), new Config(files).set("dir", "/data"));
     }
 
     /** The bytes of a WAL have random salts, so its content counts. */

@@ -61,6 +61,9 @@ class MigrationTest {
     @ParameterizedTest
     @CsvSource({
         "SHARDED, ASYNC, node-id, node-id is damaged",
+        "SHARDED, ASYNC, peers, peers is damaged",
+        "SHARDED, RAFT, departures, departures is damaged",
+        "REPLICATED, ASYNC, cluster, cluster is damaged",
         "SHARDED, ASYNC, cluster-state, cluster-state is damaged",
         "SHARDED, ASYNC, .*base.rdb, base.rdb is damaged",
         "SHARDED, ASYNC, .*incr.aof, incr.aof",
@@ -80,6 +83,15 @@ class MigrationTest {
             }
         }
         assertRefusedWithoutChange(cluster, node, cause);
+    }
+
+    @Test
+    void aRecoveryTakesTheGroupOfADamagedCheckpointFromAnotherFolder() throws IOException {
+        Cluster lost = prepare(Form.SHARDED, Mode.RAFT);
+        try (Stream<Path> checkpoints = Files.list(folderOf(lost.node(0)).resolve("raft/checkpoints"))) {
+            damage(checkpoints.findAny().orElseThrow());
+        }
+        assertAllKeys(OldFolders.recover(scenario, lost.node(0), lost.node(1)));
     }
 
     /** Changes a byte after the label and the header. Near the end, it would look like an interrupted write. */

@@ -11,8 +11,16 @@ import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.StoredData;
 import dev.rondo.compat.testkit.resp.Reply;
 import dev.rondo.compat.testkit.resp.RespConnection;
+import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.bootstrap.recovery.Recovery;
+import dev.rondo.server.migration.MigratedCopies;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** Puts the folders of {@link StoredData} on the disks of simulated machines. */
 final class OldFolders {
@@ -44,6 +52,20 @@ final class OldFolders {
     static void start(Cluster cluster) {
         cluster.nodes().forEach(Machine::start);
         cluster.awaitWhole();
+    }
+
+    /** Runs {@code rondo recover --to-file}, and starts a single server on the result. */
+    static Cluster recover(Scenario scenario, Machine... survivors) throws IOException {
+        Cluster server = scenario.prepare(Form.SINGLE, Mode.ASYNC, 1, "dir /recovered");
+        Path target = Files.createDirectories(folderOf(server.node(0)).resolveSibling("recovered"));
+        NodeRuntime runtime = scenario.simulation().runtime();
+        List<Path> folders = Stream.of(survivors).map(Cluster::folderOf).toList();
+        try (MigratedCopies migrated = new MigratedCopies(runtime, target)) {
+            new Recovery(runtime, folders, migrated, runtime.wallMs()).writeFile(target.resolve("dump.rdb"));
+        }
+        assertEquals(Set.of("", "dump.rdb"), StoredData.checksumsOf(target).keySet(), "the copies are deleted");
+        start(server);
+        return server;
     }
 
     static void assertAllKeys(Cluster cluster) {

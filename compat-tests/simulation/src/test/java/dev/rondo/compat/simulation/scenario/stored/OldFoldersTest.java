@@ -14,15 +14,9 @@ import dev.rondo.compat.simulation.cluster.Machine;
 import dev.rondo.compat.simulation.scenario.Cluster;
 import dev.rondo.compat.simulation.scenario.Scenario;
 import dev.rondo.compat.testkit.StoredData;
-import dev.rondo.runtime.NodeRuntime;
-import dev.rondo.server.bootstrap.recovery.Recovery;
-import dev.rondo.server.migration.MigratedCopies;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,19 +85,10 @@ class OldFoldersTest {
     @ParameterizedTest(name = "version {0}, {1}")
     @CsvSource({"3, SHARDED", "3, REPLICATED", "4, SHARDED", "4, REPLICATED"})
     void theLastFolderOfAClusterIsRecoveredAndStaysAsItIs(int version, Form form) throws IOException {
-        Path survivor = folderOf(
-                OldFolders.prepare(scenario, version, form, Mode.RAFT, "killed").node(1));
-        Map<String, Long> before = StoredData.checksumsOf(survivor);
-        Cluster server = scenario.prepare(Form.SINGLE, Mode.ASYNC, 1);
-        Path target = Files.createDirectories(folderOf(server.node(0)).resolveSibling("recovered"));
-        NodeRuntime runtime = scenario.simulation().runtime();
-        try (MigratedCopies migrated = new MigratedCopies(runtime, target)) {
-            new Recovery(runtime, List.of(survivor), migrated, runtime.wallMs()).writeFile(target.resolve("dump.rdb"));
-        }
-        assertEquals(before, StoredData.checksumsOf(survivor));
-        assertEquals(Set.of("", "dump.rdb"), StoredData.checksumsOf(target).keySet());
-        server.node(0).configure("dir " + target);
-        OldFolders.start(server);
-        assertAllKeys(server);
+        Machine survivor =
+                OldFolders.prepare(scenario, version, form, Mode.RAFT, "killed").node(1);
+        Map<String, Long> before = StoredData.checksumsOf(folderOf(survivor));
+        assertAllKeys(OldFolders.recover(scenario, survivor));
+        assertEquals(before, StoredData.checksumsOf(folderOf(survivor)));
     }
 }

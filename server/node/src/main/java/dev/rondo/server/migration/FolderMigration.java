@@ -1,5 +1,6 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.membership.HostPort;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.cluster.table.SlotTableFile;
@@ -32,8 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <tr><td>4</td><td>none</td><td>this build starts</td></tr>
  * </table>
  */
-public final class Migration {
-    private static final Logger log = LoggerFactory.getLogger(Migration.class);
+public final class FolderMigration {
+    private static final Logger log = LoggerFactory.getLogger(FolderMigration.class);
     private static final int OLD = 3;
     private static final int NEW = 4;
 
@@ -43,14 +44,16 @@ public final class Migration {
     /** The old build gave this label to a node that no cluster had accepted yet, and left {@link #UNJOINED}. */
     private static final int OLD_BEFORE_JOINING = 1;
 
+    // The names that version 3 has used.
     private static final String NODE_ID = "node-id";
+    private static final String PEERS = "peers";
     private static final String UNJOINED = "unjoined";
 
     private final NodeRuntime runtime;
     private final Path folder;
     private final List<Version3Groups> groups;
 
-    private Migration(NodeRuntime runtime, Path folder) {
+    private FolderMigration(NodeRuntime runtime, Path folder) {
         this.runtime = runtime;
         this.folder = folder;
         this.groups = Stream.of(GroupScheme.values())
@@ -78,7 +81,7 @@ public final class Migration {
      * @throws StartException with a sentence that names the cause, and says whether files have changed
      */
     public static void run(NodeRuntime runtime, Config config) throws StartException {
-        Migration migration = new Migration(runtime, config.dir());
+        FolderMigration migration = new FolderMigration(runtime, config.dir());
         try {
             if (isNeeded(config.dir())) {
                 migration.run(config);
@@ -94,7 +97,7 @@ public final class Migration {
      * folder.
      */
     static void copyGroups(NodeRuntime runtime, Path folder, Path target) throws IOException {
-        Migration migration = new Migration(runtime, folder);
+        FolderMigration migration = new FolderMigration(runtime, folder);
         if (migration.label() == REPLACING) {
             throw new IOException("the migration of " + folder + " is unfinished; start a node on it to complete it");
         }
@@ -108,6 +111,7 @@ public final class Migration {
             log.info("Migrating {} from cluster version {} to {}", folder, OLD, NEW);
             prepare(config);
         }
+        Folders.force(folder); // an interrupted run may not have synced the label
         for (Version3Groups each : groups) {
             each.replace();
         }
@@ -144,8 +148,22 @@ public final class Migration {
         }
         StateFile.read(folder);
         SlotTableFile.load(folder);
+        checkPeers(folder.resolve(PEERS));
         if (config.get(Config.APPEND_ONLY)) {
             AofDirectory.check(folder, config.get(Config.APPEND_DIR_NAME), config.get(Config.APPEND_FILENAME));
+        }
+    }
+
+    private static void checkPeers(Path file) throws IOException {
+        if (Files.exists(file)) {
+            try {
+                Ascii.string(FileFormat.PEERS.read(file))
+                        .lines()
+                        .filter(line -> !line.isBlank())
+                        .forEach(line -> HostPort.parse(line.strip()));
+            } catch (IllegalArgumentException e) {
+                throw new IOException(file + " is damaged: " + e.getMessage(), e);
+            }
         }
     }
 

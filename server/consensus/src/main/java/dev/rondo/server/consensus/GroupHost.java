@@ -529,7 +529,7 @@ final class GroupHost implements AutoCloseable {
     /**
      * Hands the leaderships to other voters, if there are any. Returns when they have taken over, or after some time.
      *
-     * @param isPreferred names the nodes of first choice; called on the raft thread too
+     * @param isPreferred names the only successors until the time is nearly over; called on the raft thread too
      */
     void passOnAll(PeerTable peerTable, Predicate<NodeId> isPreferred) {
         long deadlineNs = runtime.nanoTime() + CLOSE_NS;
@@ -538,9 +538,10 @@ final class GroupHost implements AutoCloseable {
                 .boxed()
                 .toList();
         do {
+            boolean isUrgent = deadlineNs - runtime.nanoTime() < CLOSE_NS / 3;
             led.stream()
                     .filter(group -> served.of(group) != null)
-                    .forEach(group -> passOn(group, peerTable, isPreferred));
+                    .forEach(group -> passOn(group, peerTable, isUrgent ? _ -> true : isPreferred));
             runtime.pause(RETRY_NS);
         } while (runtime.nanoTime() - deadlineNs < 0 && !areElsewhere(led, peerTable));
     }

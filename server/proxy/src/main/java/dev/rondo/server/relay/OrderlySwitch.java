@@ -45,7 +45,7 @@ final class OrderlySwitch implements Group.Drain {
     /** More than the group needs for a transfer, or to give it up. */
     private static final long MAX_TRANSFER_MS = 10_000;
 
-    /** So long the switch waits for all nodes to confirm a notice. */
+    /** How long the switch waits for all nodes to confirm a notice. */
     private static final long NOTICE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MOVE_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(SwitchBarrier.MAX_HOLD_MS);
@@ -83,20 +83,25 @@ final class OrderlySwitch implements Group.Drain {
             runtime.pause(POLL_NS);
         }
         long timeoutMs = Math.max(MIN_DRAIN_MS, TimeUnit.SECONDS.toMillis(config.get(Config.SHUTDOWN_TIMEOUT)));
+        long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long startNs = runtime.nanoTime();
         if (group.isPrimary()) {
             announce(timeoutMs);
         }
         Epoch epoch = router.halt();
         halted = epoch;
-        long timeoutNs = TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        long deadlineNs = runtime.nanoTime() + timeoutNs;
-        mayMove = epoch != null && bringToRest(epoch, timeoutNs) && awaitMajority(epoch, deadlineNs);
+        long leftNs = timeoutNs - Math.max(0, runtime.nanoTime() - startNs - NOTICE_TIMEOUT_NS);
+        long deadlineNs = runtime.nanoTime() + leftNs;
+        mayMove = epoch != null && bringToRest(epoch, leftNs) && awaitMajority(epoch, deadlineNs);
         return mayMove || !group.isPrimary();
     }
 
-    /** A successor without the notice would disconnect all subscribers. So at least one node must confirm it. */
+    /**
+     * A successor without the notice would disconnect all subscribers. So this waits for a first confirmation, for up to
+     * half of the switch's time.
+     */
     private void announce(long timeoutMs) {
-        long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
+        long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 2;
         Set<NodeId> confirmed = ConcurrentHashMap.newKeySet();
         prepared = confirmed;
         SwitchNotice.Builder notice =

@@ -40,7 +40,7 @@
     <redis-authx.version>0.2.0</redis-authx.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <async-profiler.version>4.6</async-profiler.version>
-    <grpc.version>1.87.0</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
     <redisson.version>4.9.0</redisson.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
@@ -628,7 +628,7 @@
   </build>
 
   <profiles>
-    <!-- ./rondo test: a property that names no number of tries gets a fifth of those in ./rondo test all. -->
+    <!-- ./rondo test: a property that names no number of tries gets a tenth of those in ./rondo test all. -->
     <profile>
       <id>quick</id>
       <build>
@@ -638,7 +638,7 @@
               <artifactId>maven-surefire-plugin</artifactId>
               <configuration>
                 <systemPropertyVariables>
-                  <jqwik.tries.default>200</jqwik.tries.default>
+                  <jqwik.tries.default>100</jqwik.tries.default>
                 </systemPropertyVariables>
               </configuration>
             </plugin>

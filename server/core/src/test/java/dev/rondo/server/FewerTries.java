@@ -9,19 +9,15 @@ import net.jqwik.api.lifecycle.PropertyExecutor;
 import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
- * A run that leaves out the slow tests makes a tenth of the tries of each property, but at least two. Other runs make
- * all of them. jqwik finds this class as a service.
+ * A run that leaves out the slow tests makes a tenth of the tries that a property names, but at least two. The profile
+ * {@code quick} does the same for properties that name no number. jqwik finds this class as a service.
  */
 public final class FewerTries implements AroundPropertyHook {
-    /** What jqwik makes unless a property names a number. */
-    private static final int USUAL_TRIES = 1000;
-
     @Override
     public PropertyExecutionResult aroundProperty(PropertyLifecycleContext context, PropertyExecutor property) {
         if (List.of(System.getProperty("excluded.tags", "").split(",")).contains("slow")) {
             PropertyAttributes attributes = context.attributes();
-            int tries = attributes.tries().orElse(USUAL_TRIES);
-            attributes.setTries(Math.min(tries, Math.max(2, tries / 10)));
+            attributes.tries().ifPresent(tries -> attributes.setTries(Math.min(tries, Math.max(2, tries / 10))));
         }
         return property.execute();
     }

@@ -5,8 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import dev.rondo.membership.NodeId;
 import dev.rondo.server.cluster.routing.SlotAuthority;
 import dev.rondo.server.consensus.peer.PeerTable;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.Metrics;
 import java.util.List;
 import java.util.Set;
@@ -29,7 +29,7 @@ public final class RaftStatus {
     }
 
     /** Adds the section of INFO. */
-    public void addTo(Info info) {
+    public void addTo(InfoSections info) {
         info.add(InfoSection.of("Raft", text -> {
             GroupHost running = startup.host();
             if (running != null) {

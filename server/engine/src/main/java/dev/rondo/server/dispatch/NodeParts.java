@@ -5,7 +5,7 @@ import dev.rondo.server.client.SlowReplyExecutor;
 import dev.rondo.server.client.TrackingStarter;
 import dev.rondo.server.command.Timer;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
@@ -37,7 +37,7 @@ public record NodeParts(
         Sockets sockets,
         Supplier<Node> node,
         Config config,
-        Info info,
+        InfoSections info,
         NetworkStats network,
         Supplier<@Nullable ClientTls> outgoingTls,
         Broker broker,

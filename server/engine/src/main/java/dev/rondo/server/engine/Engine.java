@@ -29,7 +29,7 @@ import dev.rondo.server.dispatch.StorageState;
 import dev.rondo.server.dispatch.observer.Observers;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.memory.EffectCarrier;
-import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.Watchdog;
 import dev.rondo.server.net.NetworkStats;
 import dev.rondo.server.net.Sockets;
@@ -43,8 +43,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts that run requests on the keys of a node. They know nothing of files or of other nodes. Those depend on the
- * early parts of the engine, so it is made in steps, by one thread:
+ * The parts that run requests on the keys of a node. They know nothing of files or of other nodes. Storage and
+ * replication need the keys, and the commands need storage and replication. So one thread makes an engine in steps:
  *
  * <ol>
  *   <li>The constructor makes what needs only the keys.
@@ -95,7 +95,7 @@ public final class Engine {
                 sockets,
                 this::node,
                 config,
-                new Info(),
+                new InfoSections(),
                 network,
                 outgoingTls,
                 broker,

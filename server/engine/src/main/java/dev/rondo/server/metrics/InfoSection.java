@@ -1,7 +1,7 @@
 package dev.rondo.server.metrics;
 
 /**
- * One section of INFO. The parts of the server contribute them, see {@link Info}. Called on any event loop, so it must
+ * One section of INFO. The parts of the server contribute them, see {@link InfoSections}. Called on any event loop, so it must
  * not block and must only read thread-safe state. Only "Keysizes" has a thread of its own.
  */
 public interface InfoSection {

@@ -34,16 +34,12 @@ final class MessagePackWriter {
 
     private void value(@Nullable Object value, int level) {
         machine.spend(1);
-        if (value instanceof LuaString string) {
-            string(string.bytes());
-        } else if (value instanceof Boolean truth) {
-            out.write(truth ? 0xc3 : 0xc2);
-        } else if (value instanceof Double number) {
-            number(number);
-        } else if (value instanceof LuaTable table && level < MAX_NESTED) {
-            table(table, level);
-        } else {
-            out.write(0xc0);
+        switch (value) {
+            case LuaString string -> string(string.bytes());
+            case Boolean truth -> out.write(truth ? 0xc3 : 0xc2);
+            case Double number -> number(number);
+            case LuaTable table when level < MAX_NESTED -> table(table, level);
+            case null, default -> out.write(0xc0);
         }
     }
 

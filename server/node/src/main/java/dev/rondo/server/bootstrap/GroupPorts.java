@@ -10,8 +10,8 @@ import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.consensus.ReplicatedForm;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.engine.Housekeeping;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.RequestHandler;
@@ -70,7 +70,7 @@ final class GroupPorts implements ClientPorts {
 
     @Override
     public void open(Listener listener) {
-        Info info = parts.info();
+        InfoSections info = parts.info();
         info.add(InfoSection.of(
                 "Cluster",
                 text -> text.field("cluster_enabled", false)

@@ -13,7 +13,7 @@ import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.consensus.RaftCluster;
 import dev.rondo.server.consensus.RaftParts;
 import dev.rondo.server.consensus.ShardedForm;
-import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.Metrics;
 
 /** A sharded node in commit mode {@code raft}: a Raft group for each range of slots. */
@@ -59,7 +59,7 @@ final class RaftShardedNode extends ShardedNode {
     }
 
     @Override
-    void addTo(Info info) {
+    void addTo(InfoSections info) {
         super.addTo(info);
         raft.status().addTo(info);
     }

@@ -13,7 +13,7 @@ import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.Ownership;
 import dev.rondo.server.engine.Housekeeping;
 import dev.rondo.server.keyspace.Slot;
-import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.psync.PrimaryRole;
@@ -66,7 +66,7 @@ abstract class ShardedNode extends ClusterNode {
     }
 
     /** Adds the sections of INFO. */
-    void addTo(Info info) {
+    void addTo(InfoSections info) {
         new ClusterInfo(
                         shards,
                         leave::isUnderWay,

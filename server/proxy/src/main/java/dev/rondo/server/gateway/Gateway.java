@@ -7,8 +7,8 @@ import dev.rondo.server.dispatch.Dispatcher;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.gateway.proto.SubscriberProtos.CountMessage;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.net.RequestHandler;
 import dev.rondo.server.transport.Purpose;
 import java.util.Set;
@@ -80,7 +80,7 @@ public final class Gateway {
     }
 
     /** Adds the section of INFO. */
-    public void addTo(Info info) {
+    public void addTo(InfoSections info) {
         info.add(InfoSection.of("Gateway", stats::write));
     }
 

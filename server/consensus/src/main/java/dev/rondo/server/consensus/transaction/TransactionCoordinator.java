@@ -204,15 +204,16 @@ final class TransactionCoordinator {
         if (attempt == null || attempt.phase != Attempt.Phase.RESERVING) {
             return;
         }
-        if (answer.reason() == TransactionMessage.Refusal.BUSY) {
+        String error = switch (answer.reason()) {
+            case BUSY -> null;
+            case LOG_FULL -> CommitMode.LOG_FULL;
+            case DISK_FULL -> CommitMode.DISK_FULL;
+            case TOO_LARGE -> TOO_LARGE;
+        };
+        if (error == null) {
             step(attempt, () -> giveUp(attempt));
             begin(attempt.work, true, attempt.sinceNs);
         } else {
-            String error = switch (answer.reason()) {
-                case LOG_FULL -> CommitMode.LOG_FULL;
-                case DISK_FULL -> CommitMode.DISK_FULL;
-                default -> TOO_LARGE;
-            };
             step(attempt, () -> refuse(attempt, error));
         }
     }

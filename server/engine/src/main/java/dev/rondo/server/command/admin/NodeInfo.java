@@ -18,8 +18,8 @@ import dev.rondo.server.keyspace.Database;
 import dev.rondo.server.keyspace.NodeMemory;
 import dev.rondo.server.keyspace.TrackingTable;
 import dev.rondo.server.memory.EvictionRules;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Rate;
 import dev.rondo.server.metrics.Version;
@@ -118,7 +118,7 @@ public final class NodeInfo {
     }
 
     /** Adds all sections. */
-    public void addTo(Info info, Consumer<InfoText> replication) {
+    public void addTo(InfoSections info, Consumer<InfoText> replication) {
         info.add(InfoSection.of("Server", this::server))
                 .add(InfoSection.of("Clients", this::clients))
                 .add(InfoSection.of("Memory", this::memory))

@@ -16,7 +16,7 @@ import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import dev.rondo.server.dispatch.PauseGate;
 import dev.rondo.server.keyspace.KeyCounts;
-import dev.rondo.server.metrics.Info;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
@@ -73,7 +73,7 @@ public final class ServerCommands {
         }
         boolean isAtReplicaPort = Client.of(call).isAtReplicaPort();
         boolean isResp3 = call.reply().isResp3();
-        Info info = parts.info();
+        InfoSections info = parts.info();
         Supplier<Consumer<ReplyWriter>> report = () -> {
             String text = isAtReplicaPort ? info.textAtReplicaPort(sections) : info.text(sections);
             return reply -> {

@@ -43,7 +43,7 @@ final class BloomCommands {
     private static final int REDIS_LAYER_BYTES = 64;
 
     /** The names are the options of BF.INFO. */
-    private enum Info {
+    private enum InfoField {
         CAPACITY("Capacity"),
         SIZE("Size"),
         FILTERS("Number of filters"),
@@ -52,7 +52,7 @@ final class BloomCommands {
 
         private final String title;
 
-        Info(String title) {
+        InfoField(String title) {
             this.title = title;
         }
     }
@@ -149,7 +149,7 @@ final class BloomCommands {
         call.requireArity(call.count() <= 3);
         BloomFilter filter = read(call);
         boolean wantsAll = call.count() == 2;
-        List<Info> fields = Stream.of(Info.values())
+        List<InfoField> fields = Stream.of(InfoField.values())
                 .filter(field ->
                         wantsAll || Arguments.is(call.argument(2), field.name().toLowerCase(Locale.ROOT)))
                 .toList();
@@ -157,7 +157,7 @@ final class BloomCommands {
             replyValkeyInfo(call, filter, call.argument(2));
         } else if (wantsAll || call.reply().isResp3()) {
             call.reply().map(fields.size());
-            for (Info field : fields) {
+            for (InfoField field : fields) {
                 call.reply().simple(field.title);
                 replyInfo(call.reply(), filter, field);
             }
@@ -167,8 +167,8 @@ final class BloomCommands {
         }
     }
 
-    private static void replyInfo(ReplyWriter reply, BloomFilter filter, Info field) {
-        if (field == Info.EXPANSION && filter.expansion() == BloomFilter.NO_EXPANSION) {
+    private static void replyInfo(ReplyWriter reply, BloomFilter filter, InfoField field) {
+        if (field == InfoField.EXPANSION && filter.expansion() == BloomFilter.NO_EXPANSION) {
             reply.nullBulk();
             return;
         }

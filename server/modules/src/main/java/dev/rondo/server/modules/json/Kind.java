@@ -23,14 +23,14 @@ enum Kind {
     private static final long BIG_INTEGER_BYTES = 64;
 
     static Kind of(Object value) {
-        if (value instanceof byte[]) {
-            return STRING;
-        } else if (value instanceof Number) {
-            return NUMBER;
-        } else if (value instanceof Container) {
-            return value instanceof JsonArray ? ARRAY : OBJECT;
-        }
-        return value instanceof Boolean ? BOOLEAN : NULL;
+        return switch (value) {
+            case byte[] _ -> STRING;
+            case Number _ -> NUMBER;
+            case JsonArray _ -> ARRAY;
+            case Container _ -> OBJECT;
+            case Boolean _ -> BOOLEAN;
+            default -> NULL;
+        };
     }
 
     /** The memory of a value with all that it contains, in constant time. Shared parts count each time. */
@@ -50,14 +50,14 @@ enum Kind {
     /** Whether two values have the same content. The order of members does not matter, and 1 is not 1.0. */
     static boolean areEqual(Object one, Object other, Budget budget) {
         budget.spend(1);
-        if (one instanceof byte[] first && other instanceof byte[] second) {
-            return JsonStrings.areEqual(first, second, budget);
-        } else if (one instanceof Double first && other instanceof Double second) {
-            return JsonNumbers.compare(first, second) == 0;
-        } else if (one instanceof Container first && other instanceof Container second) {
-            return of(first) == of(second) && first.size() == second.size() && haveEqualValues(first, second, budget);
-        }
-        return one.equals(other);
+        return switch (one) {
+            case byte[] first when other instanceof byte[] second -> JsonStrings.areEqual(first, second, budget);
+            case Double first when other instanceof Double second -> JsonNumbers.compare(first, second) == 0;
+            case Container first
+            when other instanceof Container second ->
+                of(first) == of(second) && first.size() == second.size() && haveEqualValues(first, second, budget);
+            default -> one.equals(other);
+        };
     }
 
     private static boolean haveEqualValues(Container one, Container other, Budget budget) {

@@ -3,8 +3,8 @@ package dev.rondo.server.relay.sentinel;
 import dev.rondo.membership.Member;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.dispatch.Node;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.metrics.Version;
 import dev.rondo.server.net.Connection;
@@ -25,7 +25,7 @@ public final class Sentinel {
     private final Group group;
     private final Config config;
     private final SentinelCommand command;
-    private final Info info = new Info();
+    private final InfoSections info = new InfoSections();
 
     /** Separate from the server's, so that no client can forge an event or overhear an application. */
     private final Broker broker = new Broker(Relay.NONE);
@@ -99,7 +99,7 @@ public final class Sentinel {
         return look(published.primary());
     }
 
-    Info info() {
+    InfoSections info() {
         return info;
     }
 

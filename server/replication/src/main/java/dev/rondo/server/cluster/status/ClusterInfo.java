@@ -7,8 +7,8 @@ import dev.rondo.server.cluster.shard.ReplicaLag;
 import dev.rondo.server.cluster.shard.ShardService;
 import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.keyspace.Keyspace;
-import dev.rondo.server.metrics.Info;
 import dev.rondo.server.metrics.InfoSection;
+import dev.rondo.server.metrics.InfoSections;
 import dev.rondo.server.metrics.InfoText;
 import dev.rondo.server.replication.Replication;
 import dev.rondo.server.replication.fullsync.SyncStats;
@@ -36,7 +36,7 @@ public final class ClusterInfo {
     }
 
     /** Adds the sections, which replace those of a plain server. */
-    public void addTo(Info info) {
+    public void addTo(InfoSections info) {
         info.add(InfoSection.of("Replication", this::replication))
                 .add(InfoSection.of("Cluster", this::cluster))
                 .replaceAtReplicaPort(InfoSection.of("Replication", this::replicationOfReplica));

@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The sections of INFO, in their order. The parts of the server add sections. A new section replaces one with the same
  * title. Thread-safe.
  */
-public final class Info {
+public final class InfoSections {
     private enum Shown {
         BY_DEFAULT,
         WITH_ALL,
@@ -31,27 +31,27 @@ public final class Info {
     private final Map<String, InfoSection> atReplicaPort = new ConcurrentHashMap<>();
 
     /** Adds a section that plain INFO shows. */
-    public Info add(InfoSection section) {
+    public InfoSections add(InfoSection section) {
         return place(new Placed(section, Shown.BY_DEFAULT));
     }
 
     /** Adds a section that is shown only when it is named, or with "all" and "everything". */
-    public Info addOnRequest(InfoSection section) {
+    public InfoSections addOnRequest(InfoSection section) {
         return place(new Placed(section, Shown.WITH_ALL));
     }
 
     /** Adds a section that is too expensive for "all", which monitoring agents ask for. */
-    public Info addByName(InfoSection section) {
+    public InfoSections addByName(InfoSection section) {
         return place(new Placed(section, Shown.BY_NAME));
     }
 
     /** Replaces the section with the same title for clients of the replica port. */
-    public Info replaceAtReplicaPort(InfoSection section) {
+    public InfoSections replaceAtReplicaPort(InfoSection section) {
         atReplicaPort.put(section.title(), section);
         return this;
     }
 
-    private synchronized Info place(Placed placed) {
+    private synchronized InfoSections place(Placed placed) {
         for (int i = 0; i < sections.size(); i++) {
             if (sections.get(i).name().equals(placed.name())) {
                 sections.set(i, placed);

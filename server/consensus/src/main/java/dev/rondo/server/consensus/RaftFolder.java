@@ -10,6 +10,7 @@ import dev.rondo.raft.core.Snapshot;
 import dev.rondo.raft.core.StoredState;
 import dev.rondo.raft.wal.GroupStore;
 import dev.rondo.raft.wal.WalContents;
+import dev.rondo.raft.wal.WalReader;
 import dev.rondo.raft.wal.WriteAheadLog;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.consensus.checkpoint.CheckpointFolder;
@@ -59,18 +60,17 @@ public record RaftFolder(Path path) {
         return path.resolve("departures");
     }
 
-    /**
-     * Reads the small files beside the WAL as a starting node does. Changes nothing.
-     *
-     * @param first the identity in the WAL
-     * @param hasGroups whether the WAL has any
-     */
-    public void check(MemberId first, boolean hasGroups) throws IOException {
-        if (new ClusterFile(path).cluster() == null) {
-            throw new IOException(path.resolve(ClusterFile.NAME) + " is missing");
+    /** Checks, as a starting node does, that the small files are intact and agree with the WAL. Changes nothing. */
+    public void check(NodeId node, WalReader wal) throws IOException {
+        if (!wal.cluster().equals(new ClusterFile(path).cluster())) {
+            throw new IOException(
+                    path.resolve(ClusterFile.NAME) + " is damaged or missing: it must name the cluster of the log");
         }
-        if (hasGroups || Files.exists(departures())) {
-            new MemberIdFile(departures(), first, false);
+        if (wal.member().node() != PeerTable.number(node)) {
+            throw new IOException("the log in " + wal() + " belongs to another node than node-id names");
+        }
+        if (!wal.groups().isEmpty() || Files.exists(departures())) {
+            new MemberIdFile(departures(), wal.member(), false);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.rondo.server.migration;
 
 import dev.rondo.membership.HostPort;
+import dev.rondo.membership.NodeId;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.cluster.table.SlotTableFile;
@@ -13,7 +14,9 @@ import dev.rondo.server.persistence.aof.file.AofDirectory;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.state.StateFile;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
@@ -121,31 +124,36 @@ public final class FolderMigration {
 
     private void prepare(Config config) throws IOException, StartException {
         try {
+            NodeId node = nodeId();
             checkUnchangedFiles(config);
             for (Version3Groups each : groups) {
-                each.prepare(runtime);
+                each.prepare(runtime, node);
             }
             label(REPLACING);
         } catch (IOException | StartException e) {
             if (label() == REPLACING) { // only the sync of the label has failed, and the new files are needed
                 throw e;
             }
-            boolean isFull = e instanceof IOException failure && Folders.isOutOfRoom(folder, failure);
+            String cause = causeOf(e);
             for (Version3Groups each : groups) {
                 each.discard();
             }
             throw new StartException(
-                    folder + " can't be migrated from cluster version " + OLD + ", and stays as it is: "
-                            + (isFull ? "its disk has no room for a second copy of the Raft files" : e.getMessage()),
-                    e);
+                    folder + " can't be migrated from cluster version " + OLD + ", and stays as it is: " + cause, e);
         }
+    }
+
+    private String causeOf(Exception failure) {
+        return switch (failure) {
+            case AccessDeniedException denied -> "this user has no permission for " + denied.getFile();
+            case NoSuchFileException missing -> missing.getFile() + " is missing";
+            case IOException other when Folders.isOutOfRoom(folder, other) -> "the disk has no room for the new files";
+            default -> String.valueOf(failure.getMessage());
+        };
     }
 
     /** The node would notice their damage too. But by then the folder would be closed to the old build. */
     private void checkUnchangedFiles(Config config) throws IOException, StartException {
-        if (!Ascii.string(nodeId()).matches("\\s*[0-9a-f]{40}\\s*")) {
-            throw new IOException(folder.resolve(NODE_ID) + " is damaged: it must hold 40 hexadecimal characters");
-        }
         StateFile.read(folder);
         SlotTableFile.load(folder);
         checkPeers(folder.resolve(PEERS));
@@ -167,8 +175,14 @@ public final class FolderMigration {
         }
     }
 
-    private byte[] nodeId() throws IOException {
-        return FileFormat.NODE_ID.read(label(), folder.resolve(NODE_ID));
+    private NodeId nodeId() throws IOException {
+        Path file = folder.resolve(NODE_ID);
+        try {
+            return new NodeId(
+                    Ascii.string(FileFormat.NODE_ID.read(label(), file)).strip());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(file + " is damaged: it must hold 40 lower-case hexadecimal characters", e);
+        }
     }
 
     private int label() throws IOException {
@@ -176,6 +190,7 @@ public final class FolderMigration {
     }
 
     private void label(int version) throws IOException {
-        SecretFile.replace(folder.resolve(NODE_ID), FileFormat.NODE_ID.withLabel(version, nodeId()));
+        SecretFile.replace(
+                folder.resolve(NODE_ID), FileFormat.NODE_ID.withLabel(version, Ascii.bytes(nodeId().hex() + "\n")));
     }
 }

@@ -1,5 +1,6 @@
 package dev.rondo.server.migration;
 
+import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.Members;
 import dev.rondo.raft.core.Snapshot;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -45,47 +45,36 @@ final class Version3Groups {
 
     private final GroupScheme scheme;
     private final Path folder;
-
-    /** The new files, until they replace the old ones. The old build ignores this folder. */
-    private final Path prepared;
+    private final ReplacedFolder log;
+    private final ReplacedFolder checkpoints;
 
     Version3Groups(GroupScheme scheme, Path dataFolder) {
         this.scheme = scheme;
         this.folder = scheme.folderIn(dataFolder).path();
-        this.prepared = folder.resolve("migration");
+        this.log = new ReplacedFolder(folder.resolve(LOG));
+        this.checkpoints = new ReplacedFolder(folder.resolve(CHECKPOINTS));
     }
 
     /** Writes the new files beside the old ones, and returns when they are on disk. */
-    void prepare(NodeRuntime runtime) throws IOException {
+    void prepare(NodeRuntime runtime, NodeId node) throws IOException {
         discard();
         WalReader old = openLog();
         if (old != null) {
-            new RaftFolder(folder).check(old.member(), !old.groups().isEmpty());
-            write(runtime, old, prepared, false);
+            new RaftFolder(folder).check(node, old);
+            write(runtime, old, log.prepared(), checkpoints.prepared(), false);
         }
     }
 
     void discard() throws IOException {
-        Folders.delete(prepared);
+        log.discard();
+        checkpoints.discard();
     }
 
     /** Puts the prepared files in place of the old ones. Can be repeated after a crash. */
     void replace() throws IOException {
-        if (!Files.exists(prepared)) {
-            return;
-        }
-        for (String name : List.of(LOG, CHECKPOINTS)) {
-            if (Files.exists(prepared.resolve(name))) {
-                Folders.delete(folder.resolve(name));
-                Folders.force(folder);
-                Files.move(prepared.resolve(name), folder.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-                Folders.force(folder);
-                Folders.force(prepared);
-            }
-        }
+        log.replace();
+        checkpoints.replace();
         Files.deleteIfExists(folder.resolve(LIBRARIES));
-        Files.delete(prepared);
-        Folders.force(folder);
     }
 
     /**
@@ -98,7 +87,7 @@ final class Version3Groups {
         if (old == null) {
             return;
         }
-        write(runtime, old, target, true);
+        write(runtime, old, target.resolve(LOG), target.resolve(CHECKPOINTS), true);
         if (Files.exists(folder.resolve(DEPARTURES))) {
             Files.write(target.resolve(DEPARTURES), Files.readAllBytes(folder.resolve(DEPARTURES)));
         }
@@ -106,14 +95,15 @@ final class Version3Groups {
 
     /** Returns null if the node has never belonged to a group. */
     private @Nullable WalReader openLog() throws IOException {
-        return Files.isDirectory(folder.resolve(LOG)) ? WalReader.open(folder.resolve(LOG)) : null;
+        return Files.isDirectory(log.path()) ? WalReader.open(log.path()) : null;
     }
 
-    private void write(NodeRuntime runtime, WalReader old, Path target, boolean skipsDamage) throws IOException {
-        Path checkpoints = Folders.create(target.resolve(CHECKPOINTS));
-        try (WriteAheadLog wal = WriteAheadLog.create(runtime, target.resolve(LOG), old.cluster(), old.member())) {
+    private void write(NodeRuntime runtime, WalReader old, Path newLog, Path newCheckpoints, boolean skipsDamage)
+            throws IOException {
+        Folders.create(newCheckpoints);
+        try (WriteAheadLog wal = WriteAheadLog.create(runtime, newLog, old.cluster(), old.member())) {
             for (Map.Entry<Integer, StoredState> each : old.groups().entrySet()) {
-                Group group = new Group(each.getKey(), each.getValue(), old, wal, checkpoints);
+                Group group = new Group(each.getKey(), each.getValue(), old, wal, newCheckpoints);
                 try {
                     group.write();
                 } catch (Version3Checkpoint.DamagedException e) {
@@ -124,7 +114,7 @@ final class Version3Groups {
                 }
             }
         }
-        Folders.force(checkpoints);
+        Folders.force(newCheckpoints);
     }
 
     /** One group on its way from the old WAL to the new one. */
@@ -137,13 +127,13 @@ final class Version3Groups {
         private final Path checkpoint;
         private final boolean hasCheckpoint;
 
-        Group(int number, StoredState state, WalReader old, WriteAheadLog wal, Path checkpoints) {
+        Group(int number, StoredState state, WalReader old, WriteAheadLog wal, Path newCheckpoints) {
             this.number = number;
             this.state = state;
             this.old = old;
             this.wal = wal;
-            this.newCheckpoint = snapshot -> CheckpointFolder.file(checkpoints, number, snapshot);
-            this.checkpoint = CheckpointFolder.file(folder.resolve(CHECKPOINTS), number, state.snapshot());
+            this.newCheckpoint = snapshot -> CheckpointFolder.file(newCheckpoints, number, snapshot);
+            this.checkpoint = CheckpointFolder.file(checkpoints.path(), number, state.snapshot());
             this.hasCheckpoint = state.snapshot().index() > 0;
         }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.membership.NodeId;
 import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.MemberId;
@@ -18,6 +19,7 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.AllTypes;
 import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.consensus.checkpoint.CheckpointFolder;
+import dev.rondo.server.consensus.peer.PeerTable;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.persistence.snapshot.CheckpointFile;
@@ -38,7 +40,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** All members of a sharded group give a record the same offset, wherever their checkpoints and their logs end. */
 class Version3GroupsTest {
-    private static final MemberId SELF = new MemberId(1, 11);
+    private static final String CLUSTER = "c".repeat(40);
+    private static final NodeId NODE = new NodeId("1".repeat(40));
+    private static final MemberId SELF = new MemberId(PeerTable.number(NODE), 11);
     private static final Members FIRST = new Members(List.of(SELF), List.of());
     private static final Members LATER = new Members(List.of(SELF), List.of(new MemberId(2, 22)));
     private static final HardState VOTE = new HardState(2, SELF);
@@ -84,6 +88,14 @@ class Version3GroupsTest {
     }
 
     @Test
+    void aLogOnAnotherDiskStaysThere(@TempDir Path otherDisk) throws IOException {
+        Path link = Files.createSymbolicLink(
+                Files.createDirectory(folder.resolve("raft")).resolve("log"), otherDisk);
+        assertEquals(6, migrate(Snapshot.ofNewGroup(FIRST), 0, 0, LOG).offsets.size());
+        assertEquals(otherDisk, Files.readSymbolicLink(link));
+    }
+
+    @Test
     void aMissingChangeIsDamage() {
         String sentence = assertThrows(
                         IOException.class, () -> migrate(new Snapshot(5, 2, LATER), 1, 1, LOG.subList(5, 6)))
@@ -94,15 +106,15 @@ class Version3GroupsTest {
     private Migrated migrate(Snapshot checkpoint, long ofSlot0, long ofSlot1, List<Entry> entries) throws IOException {
         Path raft = folder.resolve("raft");
         Path checkpoints = Files.createDirectories(raft.resolve("checkpoints"));
-        Files.write(raft.resolve("cluster"), FileFormat.RAFT_CLUSTER.withLabel(Ascii.bytes("c".repeat(40) + "\n")));
+        Files.write(raft.resolve("cluster"), FileFormat.RAFT_CLUSTER.withLabel(Ascii.bytes(CLUSTER + "\n")));
         Files.write(raft.resolve("departures"), FileFormat.RAFT_DEPARTURES.withLabel(Ascii.bytes("0 ".repeat(64))));
         writeCheckpoint(CheckpointFolder.file(checkpoints, 0, checkpoint), ofSlot0, ofSlot1);
-        try (WriteAheadLog wal = WriteAheadLog.create(NodeRuntime.system(), raft.resolve("log"), "cluster", SELF)) {
+        try (WriteAheadLog wal = WriteAheadLog.create(NodeRuntime.system(), raft.resolve("log"), CLUSTER, SELF)) {
             wal.write(List.of(Step.beginning(0, VOTE, checkpoint), Step.appending(0, entries)));
         }
 
         Version3Groups groups = new Version3Groups(GroupScheme.SLOT_RANGES, folder);
-        groups.prepare(NodeRuntime.system());
+        groups.prepare(NodeRuntime.system(), NODE);
         groups.replace();
 
         WalContents wal = WalContents.read(raft.resolve("log"));

@@ -8,7 +8,6 @@ import dev.rondo.raft.node.Checkpoint;
 import dev.rondo.raft.wal.SegmentHeader.Identity;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -100,15 +99,16 @@ public final class WriteAheadLog implements GroupStore {
     /**
      * Creates a WAL for a member that exists. The caller must fill it with all that the member has stored, and then
      * replace the member's WAL by it.
-     *
-     * @param folder must not exist yet
      */
     public static WriteAheadLog create(NodeRuntime runtime, Path folder, String cluster, MemberId member)
             throws IOException {
-        WalFolder files = DiskFolder.open(Files.createDirectory(folder));
+        WalFolder files = DiskFolder.open(folder);
         RandomGenerator random = runtime.secureRandom();
         SegmentHeader first = new SegmentHeader(new Identity(cluster, member), 0, random.nextLong());
         WalRecovery empty = WalRecovery.read(files);
+        if (empty.newest() != null) {
+            throw new IOException(folder + " has a Raft log already");
+        }
         return new WriteAheadLog(runtime, files, segmentBytes(runtime), random, deletions(runtime), empty, first)
                 .begin(null);
     }

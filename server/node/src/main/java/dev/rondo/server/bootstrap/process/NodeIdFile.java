@@ -6,6 +6,7 @@ import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.cluster.ClusterUpgrade;
 import dev.rondo.server.config.StartException;
+import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.jvm.Sha256;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,11 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     public static void checkVersion(Path folder, ProtocolVersions supported) throws IOException {
         Path file = folder.resolve(FILE_NAME);
         if (!Files.exists(file)) {
+            if (Stream.of(GroupScheme.values())
+                    .anyMatch(scheme -> scheme.folderIn(folder).hasCluster())) {
+                throw new IOException(file + " is missing, but the folder has a Raft log; restore the file,"
+                        + " or empty this node's folder and start it with --join");
+            }
             return;
         }
         OptionalInt label;

@@ -58,7 +58,7 @@ class InterruptedMigrationTest {
             labels.add(label.substring(label.length() - 1));
             if (label.endsWith("3")) {
                 Map<String, Long> files = checksumsOf(folderOn(disk));
-                files.keySet().removeIf(name -> name.startsWith(groups + "/migration") || name.endsWith(".new"));
+                files.keySet().removeIf(name -> name.contains("/migration") || name.endsWith(".new"));
                 assertEquals(oldFiles, files, "sync " + cut);
             }
             migrate(filesOf(disk));

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,6 @@ class MigrationTest {
     @ParameterizedTest
     @CsvSource({
         "SHARDED, ASYNC, node-id, node-id is damaged",
-        "SHARDED, ASYNC, peers, peers is damaged",
         "SHARDED, RAFT, departures, departures is damaged",
         "REPLICATED, ASYNC, cluster, cluster is damaged",
         "SHARDED, ASYNC, cluster-state, cluster-state is damaged",
@@ -83,6 +83,30 @@ class MigrationTest {
             }
         }
         assertRefusedWithoutChange(cluster, node, cause);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"node-id, node-id is missing", "raft/cluster, cluster is damaged or missing"})
+    void aFolderThatLacksAFileIsRefusedAndStaysAsItIs(String file, String cause) throws IOException {
+        Cluster cluster = prepare(Form.SHARDED, Mode.RAFT);
+        Files.delete(folderOf(cluster.node(0)).resolve(file));
+        assertRefusedWithoutChange(cluster, cluster.node(0), cause);
+    }
+
+    @Test
+    void damagedAddressesOfPeersAreRefusedAndStayAsTheyAre() throws IOException {
+        Cluster cluster = prepare(Form.SHARDED, Mode.ASYNC, "appendonly yes");
+        Files.writeString(folderOf(cluster.node(0)).resolve("peers"), "no address", StandardOpenOption.APPEND);
+        assertRefusedWithoutChange(cluster, cluster.node(0), "peers is damaged");
+    }
+
+    @Test
+    void theLogOfAnotherNodeIsRefusedAndStaysAsItIs() throws IOException {
+        Cluster cluster = prepare(Form.REPLICATED, Mode.ASYNC);
+        Files.write(
+                folderOf(cluster.node(0)).resolve("node-id"),
+                Files.readAllBytes(folderOf(cluster.node(1)).resolve("node-id")));
+        assertRefusedWithoutChange(cluster, cluster.node(0), "belongs to another node");
     }
 
     @Test
@@ -108,7 +132,7 @@ class MigrationTest {
         Machine node = cluster.node(0);
         for (long freeBytes : List.of(0L, 20_000L, 1_100_000L)) {
             Runnable free = node.fillDisk(freeBytes);
-            assertRefusedWithoutChange(cluster, node, "its disk has no room");
+            assertRefusedWithoutChange(cluster, node, "the disk has no room");
             free.run();
         }
         OldFolders.start(cluster);
@@ -120,7 +144,7 @@ class MigrationTest {
         node.start();
         cluster.eventually(() -> node.exit() != null);
         String sentence = node.exit().reason();
-        assertTrue(sentence.contains("stays as it is") && sentence.contains(cause), sentence);
+        assertTrue(sentence.contains(cause), sentence);
         assertEquals(before, checksumsOf(folderOf(node)));
     }
 

@@ -168,6 +168,7 @@ class OldBuildsIT {
         command.addAll(List.of("--bind", "127.0.0.1", "--port", ports.get(place).toString()));
         command.addAll(
                 List.of("--dir", folder.resolve(data).resolve("node" + place).toString()));
+        command.addAll(List.of("--enable-admin-command", "local"));
         command.addAll(List.of(options.replace("--join", "--join " + seeds).split(" ")));
         nodes.add(new ServerProcess("rondo", "127.0.0.1", ports.get(place), RondoNodes.newFolder(), command).launch());
         return nodes.getLast();

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** A node that has run out of heap ends, and says why. */
+@Tag("slow")
 class OutOfHeapTest {
     private static final String SENTENCE = "has run out of memory";
     private static final String FREED = "The heap has room again";
@@ -48,7 +49,6 @@ class OutOfHeapTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"-XX:+UseSerialGC", "-XX:+UseG1GC"})
-    @Tag("slow")
     void aProcessExitsWithASentence(String collector) throws IOException, InterruptedException {
         String output =
                 SeparateJvm.outputOf(OwnProcess.class, 1, CLASS_PATH, folder, collector, "-Xmx48m", "-Ddir=" + folder);
@@ -68,7 +68,6 @@ class OutOfHeapTest {
      */
     @ParameterizedTest
     @ValueSource(strings = {"-XX:G1HeapRegionSize=1m", "-XX:G1HeapRegionSize=8m"})
-    @Tag("slow")
     void anEmbeddedNodeStopsInALargeHeapToo(String regions) throws IOException, InterruptedException {
         String output =
                 SeparateJvm.outputOf(Embedded.class, 0, CLASS_PATH, folder, "-XX:+UseG1GC", "-Xmx600m", regions);
@@ -84,7 +83,6 @@ class OutOfHeapTest {
     }
 
     @Test
-    @Tag("slow")
     void anEmbeddedNodeFinishesItsStopWhenMemoryReturns() throws IOException, InterruptedException {
         String output = SeparateJvm.outputOf(Greedy.class, 0, CLASS_PATH, folder, "-XX:+UseSerialGC", "-Xmx48m");
         assertTrue(output.contains(SENTENCE), output);

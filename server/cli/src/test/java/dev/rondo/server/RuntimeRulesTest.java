@@ -8,6 +8,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.IOException;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
  * JVM. The maximum heap and the number of processors are free to use, because the flags of the simulator fix them.
  * SnapshotLoader waits through the runtime, but in a lambda.
  */
+@ArchTag("slow")
 @AnalyzeClasses(packages = "dev.rondo", importOptions = ArchitectureTest.MainCode.class)
 class RuntimeRulesTest {
 

@@ -50,6 +50,7 @@ import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.util.SafeEncoder;
 
 /** Keys that no request of their target can carry. */
+@Tag("slow")
 class LargeKeyTest {
     private static final CommandTable COMMANDS = new CommandTable(Commands.ofData(() -> Long.MAX_VALUE));
     private static final String SMALL_REQUESTS = "proto-max-bulk-len 1mb";
@@ -263,7 +264,6 @@ class LargeKeyTest {
         }
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"yes, replica", "yes, raft", "no, raft"})
     void piecesAndImportedKeysOutliveAFailover(String isSharded, String mode) throws Exception {

@@ -1,8 +1,8 @@
 package dev.rondo.server.metrics;
 
 /**
- * One section of INFO. The parts of the server contribute them, see {@link InfoSections}. Called on any event loop, so it must
- * not block and must only read thread-safe state. Only "Keysizes" has a thread of its own.
+ * One section of INFO. The parts of the server contribute them, see {@link InfoSections}. Called on any event loop,
+ * so it must not block and must only read thread-safe state. Only "Keysizes" has a thread of its own.
  */
 public interface InfoSection {
     /** The title as INFO prints it behind "# "; its lower-case form is the name that INFO takes. */

@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
+import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
@@ -12,6 +13,7 @@ import dev.rondo.server.jvm.Sizing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Refuses configurations with which a node can't work, when it starts and when the configuration changes. */
 final class StartChecks {
@@ -54,6 +56,18 @@ final class StartChecks {
             }
         }
         checkFolder(config);
+        checkNodeId(config.dir());
+    }
+
+    /** A new id would not match the log. */
+    private static void checkNodeId(Path folder) throws StartException {
+        Path file = folder.resolve(NodeIdFile.FILE_NAME);
+        if (Files.notExists(file)
+                && Stream.of(GroupScheme.values())
+                        .anyMatch(scheme -> scheme.folderIn(folder).hasCluster())) {
+            throw new StartException(file + " is missing, but the folder has a Raft log; restore the file,"
+                    + " or empty this node's folder and start it with --join");
+        }
     }
 
     /** A replicated server takes the group's maxmemory even if it does not fit. That must not block other changes. */

@@ -42,8 +42,8 @@ final class Version3Offsets {
     }
 
     /**
-     * Returns true if the checkpoint includes all records of an entry. Otherwise steps back to the entry's first record,
-     * and {@link #translate} must get that one next.
+     * Returns true if the checkpoint includes all records of an entry. Otherwise steps back to the entry's first
+     * record, and {@link #translate} must get that one next.
      */
     boolean skipIfInCheckpoint(Iterable<ByteBuffer> records) {
         int included = 0;

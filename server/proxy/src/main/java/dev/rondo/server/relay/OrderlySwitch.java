@@ -97,8 +97,8 @@ final class OrderlySwitch implements Group.Drain {
     }
 
     /**
-     * A successor without the notice would disconnect all subscribers. So this waits for a first confirmation, for up to
-     * half of the switch's time.
+     * A successor without the notice would disconnect all subscribers. So this waits for a first confirmation, for up
+     * to half of the switch's time.
      */
     private void announce(long timeoutMs) {
         long deadlineNs = runtime.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs) / 2;

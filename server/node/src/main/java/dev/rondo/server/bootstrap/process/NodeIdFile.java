@@ -6,7 +6,6 @@ import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.cluster.ClusterUpgrade;
 import dev.rondo.server.config.StartException;
-import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.jvm.Sha256;
@@ -18,7 +17,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.OptionalInt;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * version of the cluster. So a release refuses a folder of another version before it reads or writes anything else.
  */
 public final class NodeIdFile implements ClusterUpgrade.Store {
-    private static final String FILE_NAME = "node-id";
+    public static final String FILE_NAME = "node-id";
     private static final int ID_BYTES = 20;
 
     /** This empty file exists until a cluster has accepted the node. Until then, the label means nothing. */
@@ -61,11 +59,6 @@ public final class NodeIdFile implements ClusterUpgrade.Store {
     public static void checkVersion(Path folder, ProtocolVersions supported) throws IOException {
         Path file = folder.resolve(FILE_NAME);
         if (!Files.exists(file)) {
-            if (Stream.of(GroupScheme.values())
-                    .anyMatch(scheme -> scheme.folderIn(folder).hasCluster())) {
-                throw new IOException(file + " is missing, but the folder has a Raft log; restore the file,"
-                        + " or empty this node's folder and start it with --join");
-            }
             return;
         }
         OptionalInt label;

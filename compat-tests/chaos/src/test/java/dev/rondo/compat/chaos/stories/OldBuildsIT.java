@@ -230,6 +230,7 @@ class OldBuildsIT {
             } finally {
                 nodes.forEach(ServerProcess::pause); // so that no node takes over from another one
                 killAll();
+                threads.shutdownNow(); // the cluster client would try again for minutes
             }
         }
         return acknowledged;

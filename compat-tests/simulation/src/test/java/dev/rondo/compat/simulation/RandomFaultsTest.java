@@ -9,7 +9,6 @@ import dev.rondo.server.bootstrap.TestHooks;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,19 +21,19 @@ class RandomFaultsTest {
     /** @param usual a path that the seeds together must reach, so that they are not idle */
     @ParameterizedTest
     @CsvSource({
-        "SINGLE,     ASYNC,   1 2 3 4, AOF_REWRITE",
-        "SHARDED,    ASYNC,   12 11,   HANDOVER",
-        "SHARDED,    REPLICA, 21 22,   FULL_SYNC",
-        "SHARDED,    RAFT,    31 32,   GATEWAY_REPEAT",
-        "REPLICATED, ASYNC,   41 42,   CHECKPOINT_LOADED",
-        "REPLICATED, REPLICA, 51 52,   CHECKPOINT_LOADED",
-        "REPLICATED, RAFT,    61 62,   CHECKPOINT_LOADED"
+        "SINGLE,     ASYNC,   1,  4, AOF_REWRITE",
+        "SHARDED,    ASYNC,   11, 2, HANDOVER",
+        "SHARDED,    REPLICA, 21, 2, FULL_SYNC",
+        "SHARDED,    RAFT,    31, 2, GATEWAY_REPEAT",
+        "REPLICATED, ASYNC,   41, 2, CHECKPOINT_LOADED",
+        "REPLICATED, REPLICA, 51, 2, CHECKPOINT_LOADED",
+        "REPLICATED, RAFT,    61, 2, CHECKPOINT_LOADED"
     })
-    void allPromisesHoldUnderRandomFaults(Form form, Mode mode, String seeds, RarePath usual) {
+    void allPromisesHoldUnderRandomFaults(Form form, Mode mode, long first, int count, RarePath usual) {
         Setup.Choices choices = new Setup.Choices(form, mode, 3, false);
         Set<RarePath> reached = EnumSet.noneOf(RarePath.class);
-        List<Long> all = Stream.of(seeds.split(" ")).map(Long::valueOf).toList();
-        for (long seed : ONLY_FIRST_SEEDS ? all.subList(0, 1) : all) {
+        long end = first + (ONLY_FIRST_SEEDS ? 1 : count);
+        for (long seed = first; seed < end; seed++) {
             SeedRun.Result result = SeedRun.of(Setup.draw(seed, choices), TestHooks.NONE, line -> {});
             assertEquals(List.of(), result.failures(), "./rondo simulate --seed " + seed + choices.asOptions());
             assertTrue(result.faults() > 0, "seed " + seed + " has no faults");

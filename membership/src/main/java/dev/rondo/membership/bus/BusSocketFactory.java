@@ -6,6 +6,7 @@ import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.membership.security.HelloCodec;
 import dev.rondo.membership.security.IncompatiblePeerException;
+import dev.rondo.membership.security.PeerUser;
 import dev.rondo.runtime.NodeRuntime;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -21,6 +22,7 @@ import java.net.SocketException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import org.jgroups.PhysicalAddress;
 import org.jgroups.stack.IpAddress;
@@ -30,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives JGroups its sockets, and runs both sides of their {@linkplain ClusterSecurity handshake}. JGroups gets no byte
- * from a peer that has not proven the cluster secret. Thread-safe.
+ * from a peer that has not proven the cluster secret or its user. Thread-safe.
  */
 final class BusSocketFactory extends DefaultSocketFactory {
 
@@ -79,7 +81,7 @@ final class BusSocketFactory extends DefaultSocketFactory {
         IpAddress peer = new IpAddress(address);
         Hello answer = greet(tcp, peer);
         try {
-            Socket secure = security.agreeWith(answer).secure(tcp, SERVICE, true);
+            Socket secure = security.agreeWith(answer, userOf(tcp, answer)).secure(tcp, SERVICE, true);
             return new BusSocket.Session(
                     peer, new BufferedInputStream(secure.getInputStream()), secure.getOutputStream());
         } catch (IncompatiblePeerException e) {
@@ -106,16 +108,24 @@ final class BusSocketFactory extends DefaultSocketFactory {
 
     /** The called node's side of the handshake. Returns the socket to use from now on. */
     Socket answer(Socket tcp, Hello caller) throws IOException {
+        PeerUser user = userOf(tcp, caller);
         Agreement agreement;
         try {
-            agreement = security.agreeWith(caller);
+            agreement = security.agreeWith(caller, user);
         } catch (IncompatiblePeerException e) {
             discovery.refusedCaller(tcp.getInetAddress(), String.valueOf(e.getMessage()));
             throw e;
         } finally {
-            tcp.getOutputStream().write(HelloCodec.encode(discovery.withPresence(security.answerTo(caller))));
+            tcp.getOutputStream().write(HelloCodec.encode(discovery.withPresence(security.answerTo(caller, user))));
         }
         return agreement.secure(tcp, SERVICE, false);
+    }
+
+    private PeerUser userOf(Socket tcp, Hello peer) {
+        InetSocketAddress local = (InetSocketAddress) tcp.getLocalSocketAddress();
+        return security.askForUser(peer, local, (InetSocketAddress) tcp.getRemoteSocketAddress())
+                .map(Supplier::get)
+                .orElse(PeerUser.UNKNOWN);
     }
 
     /**

@@ -71,7 +71,7 @@ class RuntimeRulesTest {
                             "java.util.UUID.randomUUID",
                             "java.security.SecureRandom.(<init>|getInstance)",
                             "java.lang.(Strict)?Math.random")
-                    .except("FreePorts SeededHash Sessions UnixSocket"),
+                    .except("Cookie FreePorts SeededHash Sessions UnixSocket"),
             Rule.use(
                             "the threads of the runtime",
                             "java.lang.Thread.<init>",
@@ -109,7 +109,7 @@ class RuntimeRulesTest {
                             "a path from the configuration, which carries its file system",
                             "java.nio.file.(Path.of|Paths.get|Path.toFile|FileSystems)",
                             "java.io.(File|RandomAccessFile|File\\w+Stream|FileReader|FileWriter).<init>")
-                    .except("Background Config ConfigReader Folders UnixSocket ValueParsers"),
+                    .except("Background Config ConfigReader Folders UnixSocket UserBarrier ValueParsers"),
             Rule.use("Folders.create, which syncs the name", "java.nio.file.Files.createDirector")
                     .except("DiskFolder Folders UnixSocket"),
             Rule.use(
@@ -118,12 +118,14 @@ class RuntimeRulesTest {
                             "java.nio.channels.(Server)?SocketChannel.open",
                             "io.netty.bootstrap.(Server)?Bootstrap.<init>")
                     .except("BusServerSocket BusSocket BusSocketFactory BusStack FreePorts ReplicaLink"
-                            + " Sockets SystemSockets UnixSocket"),
+                            + " SocketOwners Sockets SystemSockets UnixSocket"),
             Rule.use(
                     "Copies, because the order of these collections differs between JVMs",
                     "java.util.(Set|Map).copyOf",
                     "java.util.stream.Collectors.toUnmodifiable(Set|Map)"),
-            Rule.use("what the constructor gets", "dev.rondo.[\\w.]+\\.(NodeRuntime|Sockets|Platform).system\\(")
+            Rule.use(
+                            "what the constructor gets",
+                            "dev.rondo.[\\w.]+\\.(NodeRuntime|Sockets|Platform|UserBarrier).system\\(")
                     .except("BusServerSocket BusSocket BusSocketFactory Endpoint Platform PortProbe RestartingThreads"
                             + " SeedDiscovery SystemSockets"));
 

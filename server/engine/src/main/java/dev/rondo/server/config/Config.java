@@ -350,7 +350,7 @@ public final class Config {
             add(atStart("cluster-old-secret-file", "", string()));
     /** Whether messages from nodes without a secret are accepted too, while a cluster gets its first one. */
     public static final Directive<Boolean> SECRET_OPTIONAL = add(atStart("cluster-secret-optional", false, yesNo()));
-    /** Whether a node may start without a secret although other machines can reach its bus. */
+    /** Whether everybody who reaches the bus may join without a secret, also other machines and system users. */
     public static final Directive<Boolean> ALLOW_OPEN_BUS = add(atStart("cluster-allow-open-bus", false, yesNo()));
     /** The bus port; 0 = the client port plus 10000. */
     public static final Directive<Integer> CLUSTER_PORT = add(atStart("cluster-port", 0, integer(0, 65_535)));

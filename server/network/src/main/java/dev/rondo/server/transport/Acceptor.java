@@ -2,7 +2,6 @@ package dev.rondo.server.transport;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.rondo.membership.security.Agreement;
-import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.transport.proto.TransportProtos.ConnectRequest;
 import dev.rondo.server.transport.proto.TransportProtos.ConnectResponse;
 import io.netty.buffer.ByteBuf;
@@ -22,6 +21,7 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Does the called node's part of the handshake, and then moves each channel to the event loop of its purpose. Callers
@@ -49,14 +49,14 @@ final class Acceptor extends ChannelInitializer<Channel> {
         Decision decide(ConnectRequest request) throws IOException;
     }
 
-    private final ClusterSecurity security;
+    private final Supplier<HelloExchange> hellos;
     private final Policy policy;
     private final TransportStats stats;
     private final Set<Handshake> beforeHello = new LinkedHashSet<>();
     private final Set<Handshake> afterHello = new LinkedHashSet<>();
 
-    Acceptor(ClusterSecurity security, Policy policy, TransportStats stats) {
-        this.security = security;
+    Acceptor(Supplier<HelloExchange> hellos, Policy policy, TransportStats stats) {
+        this.hellos = hellos;
         this.policy = policy;
         this.stats = stats;
     }
@@ -65,7 +65,7 @@ final class Acceptor extends ChannelInitializer<Channel> {
     protected void initChannel(Channel channel) {
         Handshake handshake = new Handshake(channel);
         admit(handshake, beforeHello);
-        Transport.prepare(channel, new HelloExchange(security, false), handshake);
+        Transport.prepare(channel, hellos.get(), handshake);
     }
 
     private static void admit(Handshake handshake, Set<Handshake> unfinished) {

@@ -3,7 +3,6 @@ package dev.rondo.server.transport;
 import com.google.protobuf.ByteString;
 import dev.rondo.membership.Identity;
 import dev.rondo.membership.security.Agreement;
-import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.transport.proto.TransportProtos.ConnectRequest;
 import dev.rondo.server.transport.proto.TransportProtos.ConnectResponse;
@@ -19,7 +18,9 @@ import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Calls other nodes, and does the caller's part of the handshake. Thread-safe. */
 final class Connector {
@@ -29,14 +30,15 @@ final class Connector {
     private final Sockets sockets;
     private final Identity self;
     private final InetSocketAddress address;
-    private final ClusterSecurity security;
+    private final Supplier<HelloExchange> hellos;
+    private final CallQueue calls = new CallQueue();
 
     /** @param address where this node listens */
-    Connector(Sockets sockets, Identity self, InetSocketAddress address, ClusterSecurity security) {
+    Connector(Sockets sockets, Identity self, InetSocketAddress address, Supplier<HelloExchange> hellos) {
         this.sockets = sockets;
         this.self = self;
         this.address = address;
-        this.security = security;
+        this.hellos = hellos;
     }
 
     /** Adds this node to the request, and calls. The result completes on the loop. */
@@ -47,21 +49,25 @@ final class Connector {
                 .setCallerPort(address.getPort());
         Promise<Channel> result = loop.newPromise();
         Handshake handshake = new Handshake(to, request.build(), result);
+        calls.add(List.of(to, handshake.request), result, () -> dial(handshake, loop));
+        return result;
+    }
+
+    private void dial(Handshake handshake, EventLoop loop) {
         sockets.newClient(loop)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MS)
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        Transport.prepare(channel, new HelloExchange(security, true), handshake);
+                        Transport.prepare(channel, hellos.get(), handshake);
                     }
                 })
-                .connect(to, new InetSocketAddress(address.getAddress(), 0))
+                .connect(handshake.to, new InetSocketAddress(address.getAddress(), 0))
                 .addListener(connected -> {
                     if (!connected.isSuccess()) {
                         handshake.fail(connected.cause());
                     }
                 });
-        return result;
     }
 
     private static final class Handshake extends SimpleChannelInboundHandler<ByteBuf> {

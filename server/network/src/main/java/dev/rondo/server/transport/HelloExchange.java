@@ -5,9 +5,11 @@ import dev.rondo.membership.security.Agreement;
 import dev.rondo.membership.security.ClusterSecurity;
 import dev.rondo.membership.security.HelloCodec;
 import dev.rondo.membership.security.IncompatiblePeerException;
+import dev.rondo.membership.security.PeerUser;
 import dev.rondo.server.net.tls.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
@@ -17,9 +19,13 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 
 /**
@@ -31,10 +37,14 @@ final class HelloExchange extends ByteToMessageDecoder {
     private static final long CLOSE_TIMEOUT_MS = 100;
 
     private final ClusterSecurity security;
+    private final Executor userChecks;
     private final boolean isCaller;
+    private boolean isCheckingUser;
 
-    HelloExchange(ClusterSecurity security, boolean isCaller) {
+    /** @param userChecks asks the kernel for the peer's user, which takes too long for an event loop */
+    HelloExchange(ClusterSecurity security, Executor userChecks, boolean isCaller) {
         this.security = security;
+        this.userChecks = userChecks;
         this.isCaller = isCaller;
     }
 
@@ -64,6 +74,10 @@ final class HelloExchange extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) throws IOException {
+        if (isCheckingUser) {
+            in.skipBytes(in.readableBytes());
+            throw new ProtocolException("it has not waited after its hello");
+        }
         if (in.readableBytes() < HelloCodec.HEADER_BYTES) {
             return;
         }
@@ -73,10 +87,37 @@ final class HelloExchange extends ByteToMessageDecoder {
         }
         Hello peer = Hello.parseFrom(
                 in.skipBytes(HelloCodec.HEADER_BYTES).readSlice(length).nioBuffer());
-        if (!isCaller) {
-            write(context, security.answerTo(peer));
+        Channel channel = context.channel();
+        Optional<Supplier<PeerUser>> question = security.askForUser(
+                peer, (InetSocketAddress) channel.localAddress(), (InetSocketAddress) channel.remoteAddress());
+        if (question.isEmpty()) {
+            agree(context, peer, PeerUser.UNKNOWN);
+            return;
         }
-        Agreement agreement = security.agreeWith(peer);
+        isCheckingUser = true;
+        userChecks.execute(() -> {
+            PeerUser user = question.get().get();
+            Transport.execute(context.executor(), () -> resume(context, peer, user));
+        });
+    }
+
+    private void resume(ChannelHandlerContext context, Hello peer, PeerUser user) {
+        try {
+            if (context.channel().isActive()) {
+                agree(context, peer, user);
+            }
+        } catch (IncompatiblePeerException e) {
+            context.fireExceptionCaught(new DecoderException(e));
+        } catch (IOException hasHungUp) {
+            context.fireExceptionCaught(hasHungUp);
+        }
+    }
+
+    private void agree(ChannelHandlerContext context, Hello peer, PeerUser user) throws IOException {
+        if (!isCaller) {
+            write(context, security.answerTo(peer, user));
+        }
+        Agreement agreement = security.agreeWith(peer, user);
         SSLEngine engine = agreement.newEngine("transport", isCaller);
         if (engine != null) {
             SslHandler tls = TlsHandlers.create(engine, ImmediateExecutor.INSTANCE);

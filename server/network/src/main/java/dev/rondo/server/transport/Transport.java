@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +84,7 @@ public final class Transport implements AutoCloseable {
     private final EventLoopGroup acceptLoop;
     private final EventLoopGroup controlLoop;
     private final EventLoopGroup dataLoops;
+    private final ExecutorService userChecks; // a task for each unfinished handshake
 
     private volatile long predecessorCalledAtNs; // at first, when the node began to listen
     private volatile @Nullable Connector connector; // null unless this node listens
@@ -101,6 +103,7 @@ public final class Transport implements AutoCloseable {
         this.controlLoop = sockets.newLoops("transport-control", 1);
         this.dataLoops =
                 sockets.newLoops("transport-data", Math.max(1, runtime.processors() / PROCESSORS_PER_DATA_LOOP));
+        this.userChecks = runtime.newExecutor("transport-user-check", 1);
         this.self = self;
         this.directory = directory;
     }
@@ -117,7 +120,7 @@ public final class Transport implements AutoCloseable {
         }
         ServerBootstrap bootstrap = sockets.newServer(acceptLoop)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new Acceptor(security, this::decide, stats));
+                .childHandler(new Acceptor(() -> new HelloExchange(security, userChecks, false), this::decide, stats));
         ChannelFuture bound = sockets.bind(bootstrap, address);
         runtime.awaitUninterruptibly(bound::await, Waits.FOREVER);
         if (!bound.isSuccess()) {
@@ -131,7 +134,7 @@ public final class Transport implements AutoCloseable {
                                     + " or stop the program that has it"
                             : "cannot listen on " + address.getHostString() + " for " + port + ": " + reason);
         }
-        connector = new Connector(sockets, self, address, security);
+        connector = new Connector(sockets, self, address, () -> new HelloExchange(security, userChecks, true));
     }
 
     // ---- messages ----
@@ -458,6 +461,7 @@ public final class Transport implements AutoCloseable {
         connector = null;
         long deadlineNs = runtime.nanoTime() + CLOSE_TIMEOUT_NS;
         sockets.stop(acceptLoop, CLOSE_TIMEOUT_NS);
+        userChecks.shutdown();
         peers.values().forEach(Peer::close);
         sockets.stop(controlLoop, deadlineNs - runtime.nanoTime());
         sockets.stop(dataLoops, deadlineNs - runtime.nanoTime());

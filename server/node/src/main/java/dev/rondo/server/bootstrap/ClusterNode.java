@@ -141,7 +141,8 @@ abstract class ClusterNode implements NodeForm {
         replicator().load();
         replicator()
                 .join(
-                        address.bus(peers, core.runtime.nanoTime() - core.setup.startNs()),
+                        address.bus(
+                                peers, core.setup.platform().users(), core.runtime.nanoTime() - core.setup.startNs()),
                         core.setup.hooks().tables());
         config.whenChanged(() -> cluster.bus().setZoneAndWeight(config.get(Config.ZONE), config.get(Config.WEIGHT)));
         state.joined();

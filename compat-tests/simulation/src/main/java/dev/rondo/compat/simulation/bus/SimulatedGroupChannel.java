@@ -10,7 +10,6 @@ import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.membership.bus.GroupChannel;
 import dev.rondo.membership.bus.LinkCut;
 import dev.rondo.membership.proto.ControlProtos.ControlMessage;
-import dev.rondo.membership.security.IncompatiblePeerException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -148,7 +147,7 @@ final class SimulatedGroupChannel implements GroupChannel {
                     .agreeWith(
                             other.config.security().answerTo(config.security().hello()));
             return null;
-        } catch (IncompatiblePeerException e) {
+        } catch (IOException e) {
             return e.getMessage();
         }
     }

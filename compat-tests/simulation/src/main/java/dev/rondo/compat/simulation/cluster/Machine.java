@@ -121,7 +121,8 @@ public final class Machine {
         try {
             Platform platform = new Platform(
                     new SimulatedSockets(simulation.network(), host, own),
-                    simulation.groups().of(host, own));
+                    simulation.groups().of(host, own),
+                    open -> open); // a simulation has one system user
             NodeLifecycle life;
             do {
                 ConfigReader reader = new ConfigReader(new Config(files));

@@ -2,24 +2,22 @@ package dev.rondo.server.bootstrap.directives;
 
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.membership.security.ClusterSecurity;
+import dev.rondo.membership.security.UserBarrier;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Reads the cluster's secret from the configuration. Without a secret, a node starts only if its bus is on loopback, or
- * if the operator trusts the network.
+ * Reads the cluster's secret from the configuration. Without a secret, the bus must be on loopback, and accepts only
+ * nodes of the same system user, unless the operator trusts everybody who reaches it.
  *
  * <p>The rule does not look at users, passwords or protected-mode. These can change while the node runs, and the secret
  * can't.
  */
 final class BusSecret {
-    private static final Logger log = LoggerFactory.getLogger(BusSecret.class);
-
     private BusSecret() {}
 
     /**
@@ -27,14 +25,17 @@ final class BusSecret {
      *
      * @throws StartException if the bus would be open to other machines, or if directives contradict one another
      */
-    static BusConfig of(Config config, BusConfig bus) throws StartException {
+    static BusConfig of(Config config, BusConfig bus, UserBarrier users) throws StartException {
         check(config, bus);
-        warnIfPasswordsMislead(config);
         String name = config.get(Config.CLUSTER_NAME);
-        return bus.withSecurity(
-                config.get(Config.SECRET_OPTIONAL)
-                        ? ClusterSecurity.withOptionalSecret(name, config.get(Config.CLUSTER_SECRET))
-                        : ClusterSecurity.of(name, secrets(config)));
+        ClusterSecurity security = config.get(Config.SECRET_OPTIONAL)
+                ? ClusterSecurity.withOptionalSecret(name, config.get(Config.CLUSTER_SECRET))
+                : ClusterSecurity.of(name, secrets(config));
+        try {
+            return bus.withSecurity(isForOneUser(config) ? users.protect(security) : security);
+        } catch (IOException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** Makes the checks of {@link #of}, without the slow derivation of keys. */
@@ -50,7 +51,7 @@ final class BusSecret {
             throw new StartException("with cluster-secret-optional yes the cluster has had no secret, so there is no"
                     + " cluster-old-secret; leave one of them out");
         }
-        if (isOpen(config) && !config.get(Config.ALLOW_OPEN_BUS) && !isLoopback(bus.bindHost())) {
+        if (isForOneUser(config) && !isLoopback(bus.bindHost())) {
             throw new StartException("whoever reaches the cluster bus on " + bus.bindHost()
                     + " could read and change all data without a password; give all nodes the same --cluster-secret,"
                     + " or say --cluster-allow-open-bus yes if you trust everybody in that network");
@@ -72,17 +73,9 @@ final class BusSecret {
                 .toArray(String[]::new);
     }
 
-    private static void warnIfPasswordsMislead(Config config) {
-        if (isOpen(config)
-                && !(config.get(Config.REQUIRE_PASS).isEmpty()
-                        && config.get(Config.ACL_FILE).isEmpty())) {
-            log.warn("Passwords do not protect the ports between nodes: whoever reaches them can act as any user."
-                    + " Only cluster-secret, without cluster-secret-optional, keeps strangers out");
-        }
-    }
-
-    private static boolean isOpen(Config config) {
-        return config.get(Config.CLUSTER_SECRET).isEmpty() || config.get(Config.SECRET_OPTIONAL);
+    private static boolean isForOneUser(Config config) {
+        boolean needsNoSecret = config.get(Config.CLUSTER_SECRET).isEmpty() || config.get(Config.SECRET_OPTIONAL);
+        return needsNoSecret && !config.get(Config.ALLOW_OPEN_BUS);
     }
 
     private static boolean isLoopback(String host) throws StartException {

@@ -5,6 +5,7 @@ import dev.rondo.membership.Member;
 import dev.rondo.membership.NodeId;
 import dev.rondo.membership.bus.BusConfig;
 import dev.rondo.membership.placement.failover.LostSlotPolicy;
+import dev.rondo.membership.security.UserBarrier;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.bootstrap.process.KnownPeers;
 import dev.rondo.server.config.Config;
@@ -107,9 +108,9 @@ public final class ClusterAddress {
      * @param peers nodes to look for besides those of {@code join}
      * @param startingNs for how long the node has been starting
      */
-    public BusConfig bus(KnownPeers peers, long startingNs) throws StartException {
+    public BusConfig bus(KnownPeers peers, UserBarrier users, long startingNs) throws StartException {
         BusConfig open = peers.addTo(BusConfig.of(busHost(), busPort(), config.get(Config.JOIN)));
-        BusConfig bus = BusSecret.of(config, open);
+        BusConfig bus = BusSecret.of(config, open, users);
         Map<String, String> settings = new HashMap<>();
         Config.directives().stream()
                 .filter(Directive::isInTable)

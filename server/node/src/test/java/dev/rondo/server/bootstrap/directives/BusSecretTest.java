@@ -24,7 +24,7 @@ class BusSecretTest {
         for (int i = 0; i < settings.length; i += 2) {
             config.set(settings[i], settings[i + 1]);
         }
-        return BusSecret.of(config, BusConfig.of(host, 17_001, List.of()));
+        return BusSecret.of(config, BusConfig.of(host, 17_001, List.of()), open -> open);
     }
 
     private String refusal(String host, String... settings) {

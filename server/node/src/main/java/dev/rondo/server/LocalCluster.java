@@ -234,7 +234,7 @@ public final class LocalCluster implements AutoCloseable {
 
     /** The password of the directive {@code requirepass}; null if there is none. */
     public @Nullable String password() {
-        String password = nodes.get(0).config().get(Config.REQUIRE_PASS);
+        String password = nodes.get(0).config().text(Config.REQUIRE_PASS);
         return password.isEmpty() ? null : password;
     }
 

@@ -9,6 +9,7 @@ import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -82,7 +83,7 @@ final class CdsTrainingRun {
     /** Takes no arguments. */
     public static void main(String[] args) throws IOException, StartException, InterruptedException {
         LogSetup.install();
-        Subcommands.run(new String[] {"--version"});
+        Subcommands.run(List.of("--version"));
         // The installation of a package runs this as root. So other users of the machine must not get in.
         String secret = UUID.randomUUID().toString();
         String forClients = "requirepass " + secret;

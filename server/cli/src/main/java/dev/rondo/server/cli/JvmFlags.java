@@ -2,6 +2,7 @@ package dev.rondo.server.cli;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.rondo.server.bootstrap.process.GcPacing;
+import dev.rondo.server.cli.support.ProcessInput;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.ConfigReader;
@@ -11,6 +12,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -80,7 +82,7 @@ final class JvmFlags {
             return Long.MAX_VALUE;
         }
         try {
-            return ConfigReader.read(List.of(args).subList(2, args.length), System.getenv())
+            return ConfigReader.read(ProcessInput.arguments(args).subList(2, args.length), Map.of())
                     .get(Config.MAX_MEMORY);
         } catch (ConfigException e) {
             return 0; // the node reports it

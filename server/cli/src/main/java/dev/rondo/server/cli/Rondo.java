@@ -8,15 +8,18 @@ import dev.rondo.server.bootstrap.process.HeapWatch;
 import dev.rondo.server.bootstrap.process.LogFile;
 import dev.rondo.server.bootstrap.process.LogSetup;
 import dev.rondo.server.bootstrap.process.PidFile;
+import dev.rondo.server.cli.support.ProcessInput;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.ConfigReader;
+import dev.rondo.server.config.Secrets;
 import dev.rondo.server.config.SignalOptions;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.net.Systemd;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -42,9 +45,23 @@ public final class Rondo {
     /** Runs a subcommand; the process ends with its exit code. */
     public static void main(String[] args) throws InterruptedException {
         LogSetup.install();
-        boolean isServer =
-                args.length > 0 && args[0].equals("server") && Stream.of(args).noneMatch(HELP::contains);
-        System.exit(isServer ? server(List.of(args)) : Subcommands.run(args));
+        System.exit(run(args));
+    }
+
+    private static int run(String[] args) throws InterruptedException {
+        try {
+            ProcessInput.checkWorkingDirectory();
+            List<String> words = Background.isHere() ? Background.arguments(args) : ProcessInput.arguments(args);
+            boolean isServer = args.length > 0
+                    && args[0].equals("server")
+                    && Stream.of(args).noneMatch(HELP::contains);
+            return isServer ? server(words) : Subcommands.run(words);
+        } catch (ConfigException | StartException | IOException e) {
+            System.err.println("rondo: " + e.getMessage());
+        } catch (InvalidPathException e) {
+            System.err.println("rondo: a path can't be used in this locale; set LC_ALL=C.UTF-8");
+        }
+        return 1;
     }
 
     /** Stops the node in order, after a signal or after the main thread's exit. */
@@ -128,30 +145,26 @@ public final class Rondo {
      * Runs the node. After {@code rondo admin restart}, systemd starts a new process. No other supervisor is known to
      * do so, and there may be none. So without systemd, the node starts again in this process.
      */
-    private static int server(List<String> arguments) throws InterruptedException {
-        try {
-            Config config = read(arguments);
-            Systemd systemd = Systemd.of(config.get(Config.SUPERVISED));
-            if (systemd != null) {
-                systemd.checkReachable();
-            } else if (config.get(Config.DAEMONIZE) && !Background.isHere()) {
-                return Background.start(Rondo.class, arguments);
-            }
-            long upMs = ManagementFactory.getRuntimeMXBean().getUptime();
-            int exitCode = serve(arguments, systemd, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
-            while (exitCode == RESTART && systemd == null) {
-                System.gc(); // the new node must not count the old one's data as used heap
-                exitCode = serve(arguments, null, System.nanoTime());
-            }
-            return exitCode;
-        } catch (ConfigException | StartException | IOException e) {
-            System.err.println("rondo: " + e.getMessage());
-            return 1;
+    private static int server(List<String> arguments)
+            throws ConfigException, StartException, IOException, InterruptedException {
+        Config config = read(arguments);
+        Systemd systemd = Systemd.of(config.get(Config.SUPERVISED));
+        if (systemd != null) {
+            systemd.checkReachable();
+        } else if (config.get(Config.DAEMONIZE) && !Background.isHere()) {
+            return Background.start(Rondo.class, arguments);
         }
+        long upMs = ManagementFactory.getRuntimeMXBean().getUptime();
+        int exitCode = serve(arguments, systemd, System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(upMs));
+        while (exitCode == RESTART && systemd == null) {
+            System.gc(); // the new node must not count the old one's data as used heap
+            exitCode = serve(arguments, null, System.nanoTime());
+        }
+        return exitCode;
     }
 
     private static Config read(List<String> arguments) throws ConfigException {
-        return ConfigReader.read(arguments.subList(1, arguments.size()), System.getenv());
+        return ConfigReader.read(arguments.subList(1, arguments.size()), ProcessInput.variables(Secrets.variables()));
     }
 
     /** Runs one incarnation of the node. Returns its exit code. */

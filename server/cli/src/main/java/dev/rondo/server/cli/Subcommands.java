@@ -26,8 +26,8 @@ import picocli.CommandLine.ParseResult;
 final class Subcommands {
     private Subcommands() {}
 
-    /** Runs a subcommand other than server, or prints help. Returns the exit code. */
-    static int run(String[] args) throws InterruptedException {
+    /** Runs a tool or prints help, and returns the exit code. The words have one char for each byte. */
+    static int run(List<String> words) throws InterruptedException {
         CommandSpec root = CommandSpec.create()
                 .name("rondo")
                 .version("Rondo " + Version.rondo() + ", compatible with Redis " + Version.REDIS);
@@ -44,7 +44,7 @@ final class Subcommands {
         CommandLine line = new CommandLine(root);
         ParseResult result;
         try {
-            result = line.parseArgs(args);
+            result = ToolArguments.parse(line, words);
         } catch (CommandLine.ParameterException e) {
             System.err.println("rondo: " + e.getMessage());
             System.err.println(

@@ -80,6 +80,11 @@ public final class Errors {
         return text.length() > MAX_ARGUMENT_CHARS ? text.substring(0, MAX_ARGUMENT_CHARS) : text;
     }
 
+    /** Another server's error for a message. If it does not know AUTH or HELLO, it repeats their arguments. */
+    public static String withoutArguments(String error) {
+        return error.replaceFirst("(?s), with args beginning with:.*", "");
+    }
+
     public static String notWhileSubscribed(CommandSpec spec) {
         return "ERR Can't execute '" + spec.fullName()
                 + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context";

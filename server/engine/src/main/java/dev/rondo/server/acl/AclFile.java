@@ -1,8 +1,8 @@
 package dev.rondo.server.acl;
 
+import dev.rondo.server.file.TextFile;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public final class AclFile {
     public List<User> load(AclRules rules) throws RuleException {
         String text;
         try {
-            text = Ascii.string(Files.readAllBytes(path));
+            text = TextFile.read(path);
         } catch (IOException e) {
             throw new RuleException("Error loading ACLs, opening file '" + shownPath + "': " + reason(e));
         }
@@ -86,7 +86,7 @@ public final class AclFile {
             mistakes.append("'")
                     .append(at)
                     .append(": username '")
-                    .append(name)
+                    .append(name.replaceFirst("(?s)[\\s\\x00].*", "...")) // with tabs, the rules are in the name
                     .append("' contains invalid characters. ");
             return;
         }
@@ -126,7 +126,7 @@ public final class AclFile {
 
         @Override
         public void wrong(byte[] rule, RuleException why) {
-            if (why.isUnknownName()) {
+            if (why.isUnknownName(rule)) {
                 text.append(at)
                         .append(": Error in applying operation '")
                         .append(Ascii.cString(rule))

@@ -34,8 +34,8 @@ public final class AclRules {
             try {
                 changing.apply(rule, catalog, allChannels.getAsBoolean());
             } catch (RuleException e) {
-                throw new RuleException(
-                        "Error in ACL SETUSER modifier '" + Ascii.cString(rule) + "': " + e.getMessage());
+                String message = "Error in ACL SETUSER modifier '" + Ascii.cString(rule) + "': " + e.getMessage();
+                throw new RuleException(message, e.isUnknownName(rule) ? message : e.withoutSecrets());
             }
         }
         return new User(changing);
@@ -47,7 +47,8 @@ public final class AclRules {
      * @param mistakes receives the errors
      * @return null if there was an error
      */
-    @Nullable User read(String name, List<byte[]> rules, Mistakes mistakes) {
+    @Nullable
+    User read(String name, List<byte[]> rules, Mistakes mistakes) {
         UserRules reading = newUser(name).rules();
         boolean flawless = true;
         List<byte[]> all;
@@ -100,7 +101,8 @@ public final class AclRules {
         }
         if (open != null) {
             throw new RuleException(
-                    "Unmatched parenthesis in acl selector starting at '" + Ascii.cString(opening) + "'.");
+                    "Unmatched parenthesis in acl selector starting at '" + Ascii.cString(opening) + "'.",
+                    "Unmatched parenthesis in acl selector");
         }
         return joined;
     }

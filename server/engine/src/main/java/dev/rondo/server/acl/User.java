@@ -1,7 +1,5 @@
 package dev.rondo.server.acl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.rondo.runtime.Copies;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -51,9 +49,9 @@ public final class User {
     }
 
     /** The user "default" as requirepass alone defines it. */
-    public static User defaultWith(String password) {
+    public static User defaultWith(byte[] password) {
         UserRules rules = initialDefault().rules();
-        rules.password(password.getBytes(UTF_8));
+        rules.password(password);
         return new User(rules);
     }
 
@@ -183,7 +181,8 @@ public final class User {
      * The channels to which subscribers must be restricted after this user has replaced {@code before}; null if they
      * have lost no permission.
      */
-    @Nullable Set<GlobPattern> channelsLeftAfter(User before) {
+    @Nullable
+    Set<GlobPattern> channelsLeftAfter(User before) {
         Set<GlobPattern> left = new LinkedHashSet<>();
         for (Selector selector : selectors) {
             if (selector.hasAllChannels()) {

@@ -2,6 +2,7 @@ package dev.rondo.server.config;
 
 import static dev.rondo.server.config.Directive.atStart;
 import static dev.rondo.server.config.Directive.live;
+import static dev.rondo.server.config.ValueParsers.addresses;
 import static dev.rondo.server.config.ValueParsers.bytes;
 import static dev.rondo.server.config.ValueParsers.bytesOrPercentage;
 import static dev.rondo.server.config.ValueParsers.choice;
@@ -11,9 +12,9 @@ import static dev.rondo.server.config.ValueParsers.fraction;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.integerWithin;
 import static dev.rondo.server.config.ValueParsers.octal;
+import static dev.rondo.server.config.ValueParsers.path;
 import static dev.rondo.server.config.ValueParsers.string;
 import static dev.rondo.server.config.ValueParsers.withSynonym;
-import static dev.rondo.server.config.ValueParsers.words;
 import static dev.rondo.server.config.ValueParsers.yesNo;
 import static java.util.Objects.requireNonNull;
 
@@ -71,6 +72,8 @@ public final class Config {
         Runnable prepare(Config draft) throws ConfigException;
     }
 
+    static final String NO_SUCH_DIRECTIVE = "there is no such directive";
+
     private static final int MOST = Integer.MAX_VALUE;
     private static final List<Directive<?>> ALL = new ArrayList<>();
 
@@ -82,9 +85,9 @@ public final class Config {
     public static final Directive<String> SUPERVISED =
             add(atStart("supervised", "no", choice("systemd", "auto", "no")));
     /** The file for the process id. */
-    public static final Directive<String> PID_FILE = add(atStart("pidfile", "", string()));
+    public static final Directive<String> PID_FILE = add(atStart("pidfile", "", path()));
     /** The file for the log; empty = standard output. */
-    public static final Directive<String> LOG_FILE = add(atStart("logfile", "", string()));
+    public static final Directive<String> LOG_FILE = add(atStart("logfile", "", path()));
 
     /** {@code text}, {@code logfmt}, or {@code json} for one object in each line. */
     public static final Directive<String> LOG_FORMAT =
@@ -126,9 +129,9 @@ public final class Config {
     public static final Directive<Integer> PORT = add(atStart("port", 6379, integer(0, 65_535)));
 
     /** The addresses to listen on. */
-    public static final Directive<List<String>> BIND = add(atStart("bind", List.of("127.0.0.1"), words()));
+    public static final Directive<List<String>> BIND = add(atStart("bind", List.of("127.0.0.1"), addresses()));
     /** The path of a Unix socket for clients, relative to {@code dir}; empty = none. */
-    public static final Directive<String> UNIX_SOCKET = add(atStart("unixsocket", "", string()));
+    public static final Directive<String> UNIX_SOCKET = add(atStart("unixsocket", "", path()));
     /** The permissions of that socket, in octal; 0 = as the umask says. */
     public static final Directive<Integer> UNIX_SOCKET_PERM = add(atStart("unixsocketperm", 0, octal(0777)));
     /** The group of that socket; empty = that of the process. */
@@ -173,18 +176,18 @@ public final class Config {
     /** The port for clients with TLS; 0 = none. */
     public static final Directive<Integer> TLS_PORT = add(atStart("tls-port", 0, integer(0, 65_535)));
     /** The certificate of this node, followed by those of intermediate authorities. */
-    public static final Directive<String> TLS_CERT_FILE = add(tls("tls-cert-file", "", string()));
+    public static final Directive<String> TLS_CERT_FILE = add(tls("tls-cert-file", "", path()));
 
     /** The private key of the node's certificate. */
-    public static final Directive<String> TLS_KEY_FILE = add(tls("tls-key-file", "", string()));
+    public static final Directive<String> TLS_KEY_FILE = add(tls("tls-key-file", "", path()));
     /** The password of {@code tls-key-file}. */
     public static final Directive<String> TLS_KEY_FILE_PASS =
             add(tls("tls-key-file-pass", "", string()).with(Trait.SECRET));
     /** The certificates of the trusted authorities. */
-    public static final Directive<String> TLS_CA_CERT_FILE = add(tls("tls-ca-cert-file", "", string()));
+    public static final Directive<String> TLS_CA_CERT_FILE = add(tls("tls-ca-cert-file", "", path()));
 
     /** A folder with certificates of trusted authorities. */
-    public static final Directive<String> TLS_CA_CERT_DIR = add(tls("tls-ca-cert-dir", "", string()));
+    public static final Directive<String> TLS_CA_CERT_DIR = add(tls("tls-ca-cert-dir", "", path()));
     /** Whether clients need a certificate: {@code yes}, {@code no} or {@code optional}. */
     public static final Directive<String> TLS_AUTH_CLIENTS =
             add(tls("tls-auth-clients", "yes", choice("no", "yes", "optional")));
@@ -219,10 +222,10 @@ public final class Config {
     /** Whether REPLICAOF connects with TLS. */
     public static final Directive<Boolean> TLS_REPLICATION = add(live("tls-replication", false, yesNo()));
     /** The certificate for outgoing connections; empty = {@code tls-cert-file}. */
-    public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", string()));
+    public static final Directive<String> TLS_CLIENT_CERT_FILE = add(tls("tls-client-cert-file", "", path()));
 
     /** The private key of {@code tls-client-cert-file}. */
-    public static final Directive<String> TLS_CLIENT_KEY_FILE = add(tls("tls-client-key-file", "", string()));
+    public static final Directive<String> TLS_CLIENT_KEY_FILE = add(tls("tls-client-key-file", "", path()));
     /** The password of {@code tls-client-key-file}. */
     public static final Directive<String> TLS_CLIENT_KEY_FILE_PASS =
             add(tls("tls-client-key-file-pass", "", string()).with(Trait.SECRET));
@@ -230,18 +233,20 @@ public final class Config {
     // ---- access ----
 
     /** The password of the user "default". */
-    public static final Directive<String> REQUIRE_PASS =
-            add(live("requirepass", "", string()).with(Trait.SECRET));
+    public static final Directive<Credential> REQUIRE_PASS =
+            add(live("requirepass", Credential.NONE, Credential.PARSER).with(Trait.SECRET));
     /** A file that contains only {@code requirepass}. */
-    public static final Directive<String> REQUIRE_PASS_FILE = add(atStart("requirepass-file", "", string()));
+    public static final Directive<String> REQUIRE_PASS_FILE = add(atStart("requirepass-file", "", path()));
     /** The user with which REPLICAOF logs in; empty = the default user. */
-    public static final Directive<String> MASTER_USER =
-            add(live("masteruser", "", string()).alias("primaryuser").with(Trait.SECRET));
+    public static final Directive<Credential> MASTER_USER = add(live("masteruser", Credential.NONE, Credential.PARSER)
+            .alias("primaryuser")
+            .with(Trait.SECRET));
     /** The password with which REPLICAOF logs in. */
-    public static final Directive<String> MASTER_AUTH =
-            add(live("masterauth", "", string()).alias("primaryauth").with(Trait.SECRET));
+    public static final Directive<Credential> MASTER_AUTH = add(live("masterauth", Credential.NONE, Credential.PARSER)
+            .alias("primaryauth")
+            .with(Trait.SECRET));
     /** The file of users, relative to {@code dir}. */
-    public static final Directive<String> ACL_FILE = add(atStart("aclfile", "", string()));
+    public static final Directive<String> ACL_FILE = add(atStart("aclfile", "", path()));
     /** The channels of new users: {@code allchannels} or {@code resetchannels}. */
     public static final Directive<String> ACL_PUBSUB_DEFAULT =
             add(live("acl-pubsub-default", "resetchannels", choice("allchannels", "resetchannels")));
@@ -311,7 +316,7 @@ public final class Config {
     /** {@code no} runs a server without shards: a single one, or with {@code join} a replicated one. */
     public static final Directive<Boolean> CLUSTER_ENABLED = add(atStart("cluster-enabled", true, yesNo()));
     /** Bus addresses {@code host:port} of other nodes, separated by commas. */
-    public static final Directive<List<String>> JOIN = add(atStart("join", List.of(), words()));
+    public static final Directive<List<String>> JOIN = add(atStart("join", List.of(), addresses()));
     /** The port for clients that know nothing of clusters; 0 = none. */
     public static final Directive<Integer> GATEWAY_PORT = add(atStart("gateway-port", 0, integer(0, 65_535)));
     /** The port for reads from this node's replicas; 0 = none. */
@@ -327,10 +332,10 @@ public final class Config {
     public static final Directive<String> SENTINEL_MASTER_NAME = add(
             atStart("sentinel-master-name", "mymaster", string("[\\w.:-]{1,200}", "use letters, digits and . : - _")));
     /** The password of {@code sentinel-port}. Without one, anybody may ask there for the addresses of the nodes. */
-    public static final Directive<String> SENTINEL_PASSWORD =
-            add(atStart("sentinel-password", "", string()).with(Trait.SECRET));
+    public static final Directive<Credential> SENTINEL_PASSWORD =
+            add(atStart("sentinel-password", Credential.NONE, Credential.PARSER).with(Trait.SECRET));
     /** A file that contains only {@code sentinel-password}. */
-    public static final Directive<String> SENTINEL_PASSWORD_FILE = add(atStart("sentinel-password-file", "", string()));
+    public static final Directive<String> SENTINEL_PASSWORD_FILE = add(atStart("sentinel-password-file", "", path()));
 
     /** Nodes with different names never form one cluster. */
     public static final Directive<String> CLUSTER_NAME = add(atStart("cluster-name", "rondo", string()));
@@ -340,14 +345,13 @@ public final class Config {
     public static final Directive<String> CLUSTER_SECRET =
             add(atStart("cluster-secret", "", string()).with(Trait.SECRET));
     /** A file that contains only {@code cluster-secret}. */
-    public static final Directive<String> CLUSTER_SECRET_FILE = add(atStart("cluster-secret-file", "", string()));
+    public static final Directive<String> CLUSTER_SECRET_FILE = add(atStart("cluster-secret-file", "", path()));
     /** The former secret, while the nodes change it. */
     public static final Directive<String> CLUSTER_OLD_SECRET =
             add(atStart("cluster-old-secret", "", string()).with(Trait.SECRET));
 
     /** A file that contains only {@code cluster-old-secret}. */
-    public static final Directive<String> CLUSTER_OLD_SECRET_FILE =
-            add(atStart("cluster-old-secret-file", "", string()));
+    public static final Directive<String> CLUSTER_OLD_SECRET_FILE = add(atStart("cluster-old-secret-file", "", path()));
     /** Whether messages from nodes without a secret are accepted too, while a cluster gets its first one. */
     public static final Directive<Boolean> SECRET_OPTIONAL = add(atStart("cluster-secret-optional", false, yesNo()));
     /** Whether everybody who reaches the bus may join without a secret, also other machines and system users. */
@@ -493,7 +497,7 @@ public final class Config {
             add(ofNode("save", SavePoints.OF_REDIS, SavePoints.parser()).with(Trait.ADDS_UP));
     /** Name of the snapshot in the data folder. */
     public static final Directive<String> DB_FILENAME =
-            add(live("dbfilename", "dump.rdb", string("[^/]+", "dbfilename can't be a path, just a filename"))
+            add(live("dbfilename", "dump.rdb", path(string("[^/]+", "dbfilename can't be a path, just a filename")))
                     .with(Trait.PROTECTED));
     /** Refuse writes after a failed snapshot, until one succeeds. */
     public static final Directive<Boolean> STOP_WRITES_ON_SAVE_ERROR =
@@ -509,10 +513,12 @@ public final class Config {
     public static final Directive<Boolean> APPEND_ONLY = add(ofNode("appendonly", false, yesNo()));
     /** The base name of the AOF's files. */
     public static final Directive<String> APPEND_FILENAME = add(atStart(
-            "appendfilename", "appendonly.aof", string("[^/]+", "appendfilename can't be a path, just a filename")));
+            "appendfilename",
+            "appendonly.aof",
+            path(string("[^/]+", "appendfilename can't be a path, just a filename"))));
     /** The folder of the AOF. */
     public static final Directive<String> APPEND_DIR_NAME = add(atStart(
-            "appenddirname", "appendonlydir", string("[^/]+", "appenddirname can't be a path, just a dirname")));
+            "appenddirname", "appendonlydir", path(string("[^/]+", "appenddirname can't be a path, just a dirname"))));
     /** When the AOF is synced: {@code always}, {@code everysec} or {@code no}. */
     public static final Directive<String> APPEND_FSYNC =
             add(live("appendfsync", "everysec", choice("everysec", "always", "no")));
@@ -532,7 +538,7 @@ public final class Config {
     public static final Directive<String> BACKUP_TARGET = add(atStart(
             "backup-target",
             "",
-            string("s3://[^/@]+(/.*)?|(?!.*://).*", "argument must be a folder or s3://bucket/prefix")));
+            path(string("s3://[^/@]+(/.*)?|(?!.*://).*", "argument must be a folder or s3://bucket/prefix"))));
     /** Seconds from one scheduled backup to the next. */
     public static final Directive<Integer> BACKUP_INTERVAL = add(atStart("backup-interval", 86_400, integer(1, MOST)));
     /** The number of scheduled backups to keep. */
@@ -704,6 +710,11 @@ public final class Config {
     }
 
     /** The current value as CONFIG GET shows it. */
+    public <T> byte[] encoded(Directive<T> directive) {
+        return directive.parser().encode(get(directive));
+    }
+
+    /** The same as text. Only a {@link Credential} can have bytes that are no text, and loses them here. */
     public <T> String text(Directive<T> directive) {
         return directive.parser().format(get(directive));
     }
@@ -719,20 +730,30 @@ public final class Config {
      * @throws ConfigException if the name or value is invalid; the message is a sentence for the user
      */
     public Config set(String name, String value) throws ConfigException {
+        return set(name, Utf8.encode(value));
+    }
+
+    /** Like the other method, for the bytes that a user has given. */
+    Config set(String name, byte[] value) throws ConfigException {
         Directive<?> directive = find(name);
         if (name.equalsIgnoreCase(RenameLines.NAME)) {
             renames.add(value);
             return this;
         }
         if (directive == null && ModuleLines.includes(name)) {
-            effectless.addAll(ModuleLines.ignoredParts(name, value));
+            effectless.addAll(ModuleLines.ignoredParts(name, Utf8.decode(value)));
+            return this;
+        }
+        if (StockDirectives.FORMER.contains(name)) {
+            effectless.add(name);
             return this;
         }
         if (directive == null) {
-            throw new ConfigException("there is no such directive");
+            throw new ConfigException(NO_SUCH_DIRECTIVE);
         }
-        boolean adds = directive.addsUp() && given.contains(directive) && !value.isEmpty();
-        values.put(directive, parse(directive, adds ? (text(directive) + " " + value).strip() : value, Map.of()));
+        boolean adds = directive.addsUp() && given.contains(directive) && value.length > 0;
+        byte[] whole = adds ? Utf8.encode((text(directive) + " " + Utf8.decode(value)).strip()) : value;
+        values.put(directive, parse(directive, whole, Map.of()));
         given.add(directive);
         secrets.settled(directive);
         if (directive.kind() == Kind.WITHOUT_EFFECT) {
@@ -756,6 +777,19 @@ public final class Config {
         return effectless;
     }
 
+    /** Like {@link #setBytes}, for values as text. */
+    public void setAll(Map<String, String> texts) throws ConfigException {
+        setBytes(encode(texts));
+    }
+
+    private static Map<String, byte[]> encode(Map<String, String> texts) throws ConfigException {
+        Map<String, byte[]> encoded = new LinkedHashMap<>();
+        for (Map.Entry<String, String> each : texts.entrySet()) {
+            encoded.put(each.getKey(), Utf8.encode(each.getValue()));
+        }
+        return encoded;
+    }
+
     /**
      * Sets directives at run time. If one is refused, none is changed. Waits for the disk if one {@linkplain
      * Directive#isOfTls belongs to TLS}.
@@ -763,7 +797,7 @@ public final class Config {
      * @param texts the values by name
      * @throws ConfigException if a value is refused; the message continues "ERR CONFIG SET failed "
      */
-    public void setAll(Map<String, String> texts) throws ConfigException {
+    public void setBytes(Map<String, byte[]> texts) throws ConfigException {
         if (texts.keySet().stream()
                 .noneMatch(name -> requireNonNull(find(name), name).isOfTls())) {
             setChecked(texts);
@@ -782,7 +816,7 @@ public final class Config {
         }
     }
 
-    private synchronized void setChecked(Map<String, String> texts) throws ConfigException {
+    private synchronized void setChecked(Map<String, byte[]> texts) throws ConfigException {
         Map<Directive<?>, Object> changed = parse(texts);
         checkTogether(changed);
         change(changed);
@@ -796,14 +830,14 @@ public final class Config {
      *     combination
      */
     public synchronized void follow(Map<String, String> texts) throws ConfigException {
-        Map<Directive<?>, Object> changed = parse(texts);
+        Map<Directive<?>, Object> changed = parse(encode(texts));
         change(changed);
         checkTogether(changed);
     }
 
-    private Map<Directive<?>, Object> parse(Map<String, String> texts) throws ConfigException {
+    private Map<Directive<?>, Object> parse(Map<String, byte[]> texts) throws ConfigException {
         Map<Directive<?>, Object> changed = new LinkedHashMap<>();
-        for (Map.Entry<String, String> each : texts.entrySet()) {
+        for (Map.Entry<String, byte[]> each : texts.entrySet()) {
             Directive<?> directive = requireNonNull(find(each.getKey()), each.getKey());
             try {
                 changed.put(directive, parse(directive, each.getValue(), changed));
@@ -845,8 +879,8 @@ public final class Config {
         return new ConfigException("(possibly related to argument '" + name + "') - " + e.getMessage());
     }
 
-    private <T> T parse(Directive<T> directive, String text, Map<Directive<?>, Object> changed) throws ConfigException {
-        return directive.parser().parse(text, value(directive, changed.containsKey(directive) ? changed : values));
+    private <T> T parse(Directive<T> directive, byte[] text, Map<Directive<?>, Object> changed) throws ConfigException {
+        return directive.parser().decode(text, value(directive, changed.containsKey(directive) ? changed : values));
     }
 
     @SuppressWarnings("unchecked") // each directive maps to a check of its own values

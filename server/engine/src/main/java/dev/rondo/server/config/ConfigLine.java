@@ -5,6 +5,7 @@ import dev.rondo.server.resp.InlineParser;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * One line of a configuration file in the format of redis.conf: a name and its words, in quotes where necessary. Files
@@ -15,38 +16,48 @@ import java.util.Locale;
  * @param words the words after the name, without quotes
  */
 public record ConfigLine(String name, List<byte[]> words) {
-    private static final ConfigLine EMPTY = new ConfigLine("", List.of());
+    static final ConfigLine EMPTY = new ConfigLine("", List.of());
+    static final String INCLUDE = "include";
 
     static ConfigLine parse(String line) throws ConfigException {
-        String trimmed = line.strip();
-        if (trimmed.startsWith("#")) {
+        List<byte[]> all = line.stripLeading().startsWith("#") ? List.of() : split(line);
+        if (all.isEmpty()) {
             return EMPTY;
         }
-        byte[] bytes = trimmed.getBytes(StandardCharsets.ISO_8859_1);
-        byte[][] words = InlineParser.split(bytes, 0, bytes.length);
+        return new ConfigLine(Ascii.string(all.getFirst()).toLowerCase(Locale.ROOT), all.subList(1, all.size()));
+    }
+
+    /** The words of a text with one char for each byte. */
+    static List<byte[]> split(String text) throws ConfigException {
+        if (text.indexOf(0) >= 0) { // the parser would ignore the rest
+            throw new ConfigException("write a zero byte as \\x00, in quotes");
+        }
+        byte[][] words = InlineParser.split(Ascii.bytes(text), 0, text.length());
         if (words == null) {
             throw new ConfigException("unbalanced quotes");
         }
-        if (words.length == 0) {
-            return EMPTY;
-        }
-        List<byte[]> all = List.of(words);
-        return new ConfigLine(Ascii.string(words[0]).toLowerCase(Locale.ROOT), all.subList(1, all.size()));
+        return List.of(words);
+    }
+
+    /** Whether a line may begin with this name, which is in lower case. */
+    static boolean isKnown(String name) {
+        return Config.find(name) != null
+                || List.of(INCLUDE, UserLines.NAME, RenameLines.NAME).contains(name)
+                || StockDirectives.FORMER.contains(name)
+                || ModuleLines.includes(name);
     }
 
     boolean isEmpty() {
-        return name.isEmpty();
+        return name.isEmpty() && words.isEmpty();
     }
 
-    /** The words, decoded from UTF-8. */
-    List<String> texts() {
-        return words.stream()
-                .map(word -> new String(word, StandardCharsets.UTF_8))
-                .toList();
+    /** The words with blanks between them, as CONFIG SET takes them. */
+    byte[] value() {
+        return Ascii.bytes(words.stream().map(Ascii::string).collect(Collectors.joining(" ")));
     }
 
     /** Formats a text as one word of a line, in quotes where necessary. */
-    static String quoted(String text) {
+    public static String quoted(String text) {
         return quotedWord(new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
     }
 

@@ -3,7 +3,6 @@ package dev.rondo.server.config;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.RenamedCommands;
 import dev.rondo.server.resp.Ascii;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Locale;
@@ -20,10 +19,8 @@ public final class RenameLines {
     RenameLines() {}
 
     /** @param value the command, a blank, and the new name, which may be empty */
-    void add(String value) throws ConfigException {
-        String[] names = Ascii.string(value.getBytes(StandardCharsets.UTF_8))
-                .toLowerCase(Locale.ROOT)
-                .split(" ", -1);
+    void add(byte[] value) throws ConfigException {
+        String[] names = Ascii.string(value).toLowerCase(Locale.ROOT).split(" ", -1);
         if (names.length != 2) {
             throw new ConfigException("wrong number of arguments");
         }

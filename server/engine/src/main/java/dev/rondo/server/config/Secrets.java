@@ -2,14 +2,17 @@ package dev.rondo.server.config;
 
 import dev.rondo.server.acl.SecretFile;
 import dev.rondo.server.file.FileErrors;
+import dev.rondo.server.file.TextFile;
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Secrets that are kept outside the configuration, because others may read the configuration or see it in the process
@@ -18,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Secrets {
     /** A directive with a secret value, and the directive that names a file with this secret. */
-    private record Secret(Directive<String> value, Directive<String> file) {}
+    private record Secret(Directive<?> value, Directive<String> file) {}
 
     private static final List<Secret> ALL = List.of(
             new Secret(Config.REQUIRE_PASS, Config.REQUIRE_PASS_FILE),
@@ -38,7 +41,28 @@ public final class Secrets {
         return "RONDO_" + directive.name().toUpperCase(Locale.ROOT).replace('-', '_');
     }
 
-    /** Reads the secrets from environment variables. They override values that were set before. */
+    /** The names of all environment variables with secrets. */
+    public static List<String> variables() {
+        return ALL.stream()
+                .flatMap(secret -> Stream.of(variable(secret.value), variable(secret.file)))
+                .toList();
+    }
+
+    /** The name of a directive or option for an error message. A typo may have joined it with its value. */
+    public static String shownName(String name) {
+        return cutAtValue(name).replaceFirst("(?s)[^\\w.-].*", "...");
+    }
+
+    /** Cuts a text where the value of a secret directive may begin. */
+    static String cutAtValue(String text) {
+        String names = Config.directives().stream()
+                .filter(Directive::isSecret)
+                .flatMap(directive -> directive.names().stream())
+                .collect(Collectors.joining("|"));
+        return text.replaceFirst("(?is)(" + names + ")[^-./].*", "$1...");
+    }
+
+    /** Reads the secrets from environment variables, with one char for each byte. They override earlier values. */
     void environment(Map<String, String> variables) throws ConfigException {
         for (Secret secret : ALL) {
             String value = variables.get(variable(secret.value));
@@ -49,7 +73,7 @@ public final class Secrets {
             }
             String text = value != null ? value : file;
             if (text != null) {
-                Directive<String> given = value != null ? secret.value : secret.file;
+                Directive<?> given = value != null ? secret.value : secret.file;
                 take(given, text);
                 outside.addAll(List.of(secret.value, secret.file));
             }
@@ -57,11 +81,15 @@ public final class Secrets {
     }
 
     /** Refuses an empty variable. It is probably a mistake in a script, and would leave the node open. */
-    private void take(Directive<String> directive, String value) throws ConfigException {
+    private void take(Directive<?> directive, String value) throws ConfigException {
         if (value.isEmpty()) {
             throw new ConfigException(variable(directive) + " is empty; give it a value, or do not set it");
         }
-        config.set(directive.name(), value);
+        try {
+            config.set(directive.name(), Ascii.bytes(value));
+        } catch (ConfigException e) {
+            throw new ConfigException(variable(directive) + ": " + e.getMessage());
+        }
     }
 
     /** Called when the configuration sets a directive. This value overrides an earlier one from outside. */
@@ -88,33 +116,42 @@ public final class Secrets {
      */
     public void load() throws ConfigException {
         for (Secret secret : ALL) {
-            String file = config.get(secret.file);
-            if (!file.isEmpty()) {
-                config.correct(secret.value, read(secret.file, file));
+            if (!config.get(secret.file).isEmpty()) {
+                load(secret.value, secret.file);
                 outside.add(secret.value);
             }
         }
     }
 
     /** Reads {@code requirepass-file} again, and returns the password. Any thread may call it. */
-    public String reloadPassword() throws ConfigException {
-        String password = read(Config.REQUIRE_PASS_FILE, config.get(Config.REQUIRE_PASS_FILE));
-        config.correct(Config.REQUIRE_PASS, password);
-        return password;
+    public Credential reloadPassword() throws ConfigException {
+        return load(Config.REQUIRE_PASS, Config.REQUIRE_PASS_FILE);
     }
 
-    private String read(Directive<String> directive, String file) throws ConfigException {
-        Path path = config.dir().resolve(file);
-        String text;
+    private <T> T load(Directive<T> secret, Directive<String> file) throws ConfigException {
+        Path path = config.dir().resolve(config.get(file));
+        String origin = file.name() + ": " + path;
+        List<String> lines;
         try {
-            text = new String(SecretFile.read(path), StandardCharsets.UTF_8);
+            lines = TextFile.of(SecretFile.read(path))
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
         } catch (IOException e) {
-            throw new ConfigException(directive.name() + ": " + path + " can't be read: " + FileErrors.reason(e));
+            throw new ConfigException(origin + " can't be read: " + FileErrors.reason(e));
         }
-        List<String> lines = text.lines().toList();
-        if (lines.size() != 1 || lines.get(0).isEmpty()) {
-            throw new ConfigException(directive.name() + ": " + path + " must hold one line, the secret alone");
+        if (lines.size() != 1) {
+            throw new ConfigException(origin + " must hold one line, the secret alone");
         }
-        return lines.get(0);
+        if (lines.getFirst().startsWith(TextFile.BYTE_ORDER_MARK)) { // other readers take it for a part of the secret
+            throw new ConfigException(origin + " begins with a byte order mark; save it without one");
+        }
+        try {
+            T value = secret.parser().decode(Ascii.bytes(lines.getFirst()), secret.defaultValue());
+            config.correct(secret, value);
+            return value;
+        } catch (ConfigException e) {
+            throw new ConfigException(origin + ": " + e.getMessage());
+        }
     }
 }

@@ -1,6 +1,7 @@
 package dev.rondo.server.config;
 
 import java.util.List;
+import java.util.Locale;
 
 /** The value of shutdown-on-sigint and shutdown-on-sigterm: options of SHUTDOWN. Immutable. */
 public record SignalOptions(List<String> words) {
@@ -11,11 +12,16 @@ public record SignalOptions(List<String> words) {
     private static final ValueParser<String> WORDS = ValueParsers.choices("default", "save", "nosave", "now", "force");
 
     static final ValueParser<SignalOptions> PARSER = new ValueParser<>() {
-        // Valkey's "failover" and "safe" ask that no slot is left behind. A node hands over its slots anyway.
+        // Valkey's "failover" asks for a handover of the slots, which a node makes anyway.
         @Override
         public SignalOptions parse(String text, SignalOptions present) throws ConfigException {
             String ofRedis = text.replaceAll("(?i)\\b(failover|safe)\\b", "default");
             List<String> given = List.of(WORDS.parse(ofRedis, "").split(" "));
+            if (!given.contains("force")
+                    && List.of(text.toLowerCase(Locale.ROOT).split(" ")).contains("safe")) {
+                throw new ConfigException("a signal ends the node even if no other takes its slots; leave out safe,"
+                        + " and ask rondo admin check before a stop");
+            }
             SignalOptions options =
                     new SignalOptions(OPTIONS.stream().filter(given::contains).toList());
             if (options.saves() && options.skipsSaving()) {

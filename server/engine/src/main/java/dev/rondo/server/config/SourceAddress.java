@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** The value of replicaof: "host port", or an empty text for "no one". */
 final class SourceAddress implements ValueParser<String> {
-    private static final Pattern ADDRESS = Pattern.compile("[!-~]{1,255} (\\d{1,5})");
+    private static final Pattern ADDRESS = Pattern.compile("[!-~&&[^@/]]{1,255} (\\d{1,5})");
     private static final int MAX_PORT = 65_535;
 
     @Override

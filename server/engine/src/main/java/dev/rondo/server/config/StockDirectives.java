@@ -23,10 +23,29 @@ import java.util.List;
  * <ul>
  *   <li>A directive has no effect if ignoring it can't harm data or security.
  *   <li>The others are fixed. Any other value is refused with a reason that says what to do instead.
+ *   <li>If the harm depends on the node's form, {@link SafetyRules} refuses the value.
  * </ul>
  */
 final class StockDirectives {
+    /** Directives of earlier versions of Redis and Valkey. Only a start accepts them, and ignores them. */
+    static final List<String> FORMER = List.of(
+            "list-max-ziplist-entries",
+            "list-max-ziplist-value",
+            "lua-replicate-commands",
+            "gopher-enabled",
+            "events-per-io-thread");
+
     private static final int MOST = Integer.MAX_VALUE;
+
+    /** A replica counts while it has all writes that are older than this. */
+    private static final int IN_SYNC_SECONDS = 5;
+
+    static final Directive<Boolean> FULL_COVERAGE = withoutEffect("cluster-require-full-coverage", false, yesNo());
+    static final Directive<Boolean> SHARD_CHANNELS_WHEN_DOWN =
+            withoutEffect("cluster-allow-pubsubshard-when-down", true, yesNo());
+    static final Directive<Integer> REPLICA_PRIORITY =
+            withoutEffect("replica-priority", 100, integer(0, MOST)).alias("slave-priority");
+    static final Directive<Boolean> REPLICA_ANNOUNCED = withoutEffect("replica-announced", true, yesNo());
 
     private StockDirectives() {}
 
@@ -122,24 +141,43 @@ final class StockDirectives {
         return List.of(
                 withoutEffect("no-appendfsync-on-rewrite", false, yesNo()),
                 withoutEffect("aof-use-rdb-preamble", true, yesNo()),
-                withoutEffect("aof-timestamp-enabled", false, yesNo()),
+                fixed(
+                        "aof-timestamp-enabled",
+                        false,
+                        yesNo(),
+                        "the AOF has no timestamps to go back to; leave it out, and set backup-target"),
                 withoutEffect("aof-rewrite-incremental-fsync", true, yesNo()),
-                withoutEffect("aof-disable-auto-gc", false, yesNo()).with(Trait.HIDDEN));
+                fixed(
+                                "aof-disable-auto-gc",
+                                false,
+                                yesNo(),
+                                "a rewrite deletes the old files; leave it out, and set backup-target")
+                        .with(Trait.HIDDEN));
     }
 
     private static List<Directive<?>> replication() {
         return List.of(
                 withoutEffect("replica-read-only", true, yesNo()).alias("slave-read-only"),
-                withoutEffect("replica-serve-stale-data", true, yesNo()).alias("slave-serve-stale-data"),
+                fixed(
+                                "replica-serve-stale-data",
+                                true,
+                                yesNo(),
+                                "a replica also answers without its primary; leave it out, and read from the primary what must not be old")
+                        .alias("slave-serve-stale-data"),
                 withoutEffect("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"),
                 withoutEffect("replica-lazy-flush", false, yesNo()).alias("slave-lazy-flush"),
-                withoutEffect("replica-priority", 100, integer(0, MOST)).alias("slave-priority"),
-                withoutEffect("replica-announced", true, yesNo()),
+                REPLICA_PRIORITY,
+                REPLICA_ANNOUNCED,
                 withoutEffect("replica-announce-ip", "", string()).alias("slave-announce-ip"),
                 withoutEffect("replica-announce-port", 0, integer(0, 65_535)).alias("slave-announce-port"),
                 withoutEffect("replica-ignore-disk-write-errors", false, yesNo()),
-                withoutEffect("min-replicas-max-lag", 10, integer(0, MOST)).alias("min-slaves-max-lag"),
-                withoutEffect("propagation-error-behavior", "ignore", choice("ignore", "panic", "panic-on-replicas")),
+                withoutEffect("min-replicas-max-lag", 10, maxLag()).alias("min-slaves-max-lag"),
+                fixed(
+                        "propagation-error-behavior",
+                        "ignore",
+                        choice("ignore", "panic", "panic-on-replicas"),
+                        "a write that a replica can't apply never stops it, but its keys are repaired or quarantined;"
+                                + " leave it out"),
                 withoutEffect("repl-backlog-size", 1L << 20, bytes(1, Long.MAX_VALUE)),
                 withoutEffect("repl-backlog-ttl", 3600L, count(0)),
                 withoutEffect("repl-disable-tcp-nodelay", false, yesNo()),
@@ -155,9 +193,21 @@ final class StockDirectives {
                                 "flushdb")));
     }
 
+    /** A node is stricter than any higher value asks. As in Redis, 0 asks for nothing. */
+    private static ValueParser<Integer> maxLag() {
+        return (text, present) -> {
+            int seconds = integer(0, MOST).parse(text, present);
+            if (seconds > 0 && seconds < IN_SYNC_SECONDS) {
+                throw new ConfigException("a replica counts until it lags by " + IN_SYNC_SECONDS
+                        + " seconds; leave it out, and protect every write with commit-mode replica");
+            }
+            return seconds;
+        };
+    }
+
     private static List<Directive<?>> cluster() {
         return List.of(
-                withoutEffect("cluster-require-full-coverage", false, yesNo()),
+                FULL_COVERAGE,
                 fixed(
                                 "cluster-replica-no-failover",
                                 false,
@@ -172,13 +222,17 @@ final class StockDirectives {
                 withoutEffect("cluster-migration-barrier", 1, integer(0, MOST)),
                 withoutEffect("cluster-allow-replica-migration", true, yesNo()),
                 withoutEffect("cluster-allow-reads-when-down", false, yesNo()),
-                withoutEffect("cluster-allow-pubsubshard-when-down", true, yesNo()),
+                SHARD_CHANNELS_WHEN_DOWN,
                 withoutEffect("cluster-link-sendbuf-limit", 0L, bytes(0, Long.MAX_VALUE)));
     }
 
     /** The directives for TLS that Rondo does not follow. */
     private static List<Directive<?>> tls() {
-        return List.of(withoutEffect("tls-dh-params-file", "", string()));
+        return List.of(fixed(
+                "tls-dh-params-file",
+                "",
+                string(),
+                "the JVM has its own groups for DH; leave it out (tls-ciphers ECDHE allows no DH at all)"));
     }
 
     private static List<Directive<?>> ofRedis8() {

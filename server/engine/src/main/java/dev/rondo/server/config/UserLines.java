@@ -8,6 +8,8 @@ import java.util.function.Supplier;
 
 /** The "user" lines of a configuration: those read at start, and those that CONFIG REWRITE writes. */
 public final class UserLines {
+    static final String NAME = "user";
+
     private final Map<String, List<byte[]>> rules = new LinkedHashMap<>();
     private volatile Supplier<List<String>> present = List::of;
 

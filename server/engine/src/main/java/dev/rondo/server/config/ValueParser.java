@@ -1,6 +1,9 @@
 package dev.rondo.server.config;
 
+import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The text format of a directive's value.
@@ -16,6 +19,16 @@ interface ValueParser<T> {
      */
     T parse(String text, T present) throws ConfigException;
 
+    /** Like {@link #parse}, for the bytes that a user has given. */
+    default T decode(byte[] value, T present) throws ConfigException {
+        return parse(Utf8.decode(value), present);
+    }
+
+    /** The bytes of {@link #format}. */
+    default byte[] encode(T value) {
+        return format(value).getBytes(StandardCharsets.UTF_8);
+    }
+
     /** The value as CONFIG GET shows it. */
     default String format(T value) {
         return value.toString();
@@ -23,8 +36,8 @@ interface ValueParser<T> {
 
     /** The value in a configuration file: the text after the name, with one element for each line. */
     default List<String> inFile(T value) {
-        String text = format(value);
-        return List.of(text.isEmpty() ? "\"\"" : text);
+        return List.of(
+                Stream.of(format(value).split(" ", -1)).map(ConfigLine::quoted).collect(Collectors.joining(" ")));
     }
 
     /** Whether a line of a configuration file may have several words after the name. */

@@ -16,6 +16,8 @@ final class ValueParsers {
     /** As in Redis, numbers must not have blanks, leading zeros or plus signs. */
     private static final Pattern INTEGER = Pattern.compile("0|-?[1-9][0-9]{0,18}");
 
+    private static final Pattern NO_ADDRESS = Pattern.compile("@|://|(^|[\\s,])--");
+
     private ValueParsers() {}
 
     /** Any text; blanks in it need quotes in a configuration file. */
@@ -43,6 +45,26 @@ final class ValueParsers {
         }
     }
 
+    /** The path of a file. */
+    static ValueParser<String> path() {
+        return path(string());
+    }
+
+    /** A path that another parser also accepts. */
+    static ValueParser<String> path(ValueParser<String> parser) {
+        return new ValueParser<>() {
+            @Override
+            public String parse(String text, String present) throws ConfigException {
+                return Utf8.checkedPath(parser.parse(text, present));
+            }
+
+            @Override
+            public List<String> inFile(String value) {
+                return parser.inFile(value);
+            }
+        };
+    }
+
     /** An empty text, or words with one blank between them that satisfy a condition. */
     static ValueParser<String> words(Predicate<String[]> condition, String refusal) {
         return new ValueParser<>() {
@@ -65,8 +87,8 @@ final class ValueParsers {
     static ValueParser<String> folder() {
         return new ValueParser<>() {
             @Override
-            public String parse(String text, String present) {
-                return text;
+            public String parse(String text, String present) throws ConfigException {
+                return Utf8.checkedPath(text);
             }
 
             @Override
@@ -260,11 +282,14 @@ final class ValueParsers {
         };
     }
 
-    /** Words separated by blanks or commas. */
-    static ValueParser<List<String>> words() {
+    /** Addresses separated by blanks or commas. Later errors name them, so none may be a URL or another option. */
+    static ValueParser<List<String>> addresses() {
         return new ValueParser<>() {
             @Override
-            public List<String> parse(String text, List<String> present) {
+            public List<String> parse(String text, List<String> present) throws ConfigException {
+                if (NO_ADDRESS.matcher(text).find()) {
+                    throw new ConfigException("argument(s) must be addresses, without a URL, a user or an option");
+                }
                 return Arrays.stream(text.split("[\\s,]+"))
                         .filter(word -> !word.isEmpty())
                         .toList();

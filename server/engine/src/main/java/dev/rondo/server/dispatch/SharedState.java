@@ -2,6 +2,7 @@ package dev.rondo.server.dispatch;
 
 import dev.rondo.server.acl.User;
 import dev.rondo.server.client.Client;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.scripting.ScriptException;
 import java.util.Collection;
 import java.util.List;
@@ -36,7 +37,7 @@ public interface SharedState {
     }
 
     /** Checks that there is room for these values of directives. */
-    default void checkSettings(Map<String, String> texts) {}
+    default void checkSettings(Map<String, byte[]> values) {}
 
     default void settingsChanged(Client client, Collection<String> names) {}
 
@@ -62,7 +63,7 @@ public interface SharedState {
     default void aclFileHas(Client client, List<User> users) {}
 
     /** The same for the password file. */
-    default void passwordFileHas(Client client, String password) {}
+    default void passwordFileHas(Client client, Credential password) {}
 
     /** The same after CONFIG REWRITE. */
     default void configRewritten(Client client) {}

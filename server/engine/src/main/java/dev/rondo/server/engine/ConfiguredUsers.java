@@ -7,9 +7,9 @@ import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigLine;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.resp.Ascii;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class ConfiguredUsers {
             throw new StartException(
                     "users can be defined in the configuration or in the file that aclfile names, not" + " in both");
         }
-        users.defaultPassword(config.get(Config.REQUIRE_PASS).getBytes(StandardCharsets.UTF_8));
+        users.defaultPassword(config.get(Config.REQUIRE_PASS).bytes());
         for (Map.Entry<String, List<byte[]>> user : config.users().rules().entrySet()) {
             define(user.getKey(), user.getValue());
         }
@@ -66,14 +66,14 @@ public final class ConfiguredUsers {
 
     private void define(String name, List<byte[]> rules) throws StartException {
         if (!Users.isName(Ascii.bytes(name))) {
-            throw new StartException("user '" + name + "': a name can't contain blanks");
+            throw new StartException("user: a name can't contain blanks");
         }
         List<byte[]> all = new ArrayList<>(List.of(RESET)); // "default" already has rules
         all.addAll(rules);
         try {
             users.set(name, all, aclRules);
         } catch (RuleException e) {
-            throw new StartException("user '" + name + "': " + e.getMessage(), e);
+            throw new StartException("user " + ConfigLine.quotedWord(name) + ": " + e.withoutSecrets());
         }
     }
 
@@ -92,7 +92,7 @@ public final class ConfiguredUsers {
      * requirepass is set but "default" needs no password.
      */
     private void checkPassword(String where) throws StartException {
-        String required = config.get(Config.REQUIRE_PASS);
+        Credential required = config.get(Config.REQUIRE_PASS);
         User user = users.defaultAccount().user();
         if (required.isEmpty() || !user.isEnabled()) {
             return;
@@ -102,7 +102,7 @@ public final class ConfiguredUsers {
                     + " without a password. Give that user a password there (user default on >PASSWORD ~* &* +@all), or"
                     + " leave requirepass out");
         }
-        if (!user.admits(required.getBytes(StandardCharsets.UTF_8))) {
+        if (!user.admits(required.bytes())) {
             log.warn("requirepass has no effect: {} gives the user 'default' another password", where);
         }
     }
@@ -121,7 +121,7 @@ public final class ConfiguredUsers {
      */
     private synchronized List<String> lines() {
         if (users.defaultAccount().user().needsNoPassword()) {
-            config.correct(Config.REQUIRE_PASS, "");
+            config.correct(Config.REQUIRE_PASS, Credential.NONE);
         }
         boolean isSecretElsewhere = config.secrets().isOutside(Config.REQUIRE_PASS);
         rewritten = users.all().stream()
@@ -138,7 +138,9 @@ public final class ConfiguredUsers {
         // A cluster keeps the user anyway, and a new line would override the password file for ever.
         boolean isKept = user.isDefault() && hasPeers && !config.hasRulesForDefault();
         return isKept
-                || User.defaultWith(config.get(Config.REQUIRE_PASS)).toString().equals(user.toString());
+                || User.defaultWith(config.get(Config.REQUIRE_PASS).bytes())
+                        .toString()
+                        .equals(user.toString());
     }
 
     private static String line(User user) {

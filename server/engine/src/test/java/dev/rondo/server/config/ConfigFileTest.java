@@ -44,7 +44,7 @@ class ConfigFileTest {
                         "requirepass \"a \\\"b\\\"\""),
                 lines());
         Config again = new Config().read(folder.resolve("rondo.conf"));
-        assertEquals("a \"b\"", again.get(Config.REQUIRE_PASS));
+        assertEquals("a \"b\"", again.text(Config.REQUIRE_PASS));
         again.setAll(Map.of("maxclients", "77"));
         again.rewrite();
         assertEquals(

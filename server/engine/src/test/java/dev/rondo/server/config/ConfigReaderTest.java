@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files in the form of redis.conf, and options of the command line. */
 class ConfigReaderTest {
@@ -36,7 +39,7 @@ class ConfigReaderTest {
                         "client-output-buffer-limit normal 7 0 0"));
         assertEquals(7001, config.get(Config.PORT));
         assertEquals(List.of("127.0.0.1", "::1"), config.get(Config.BIND));
-        assertEquals("a b\"c", config.get(Config.REQUIRE_PASS));
+        assertEquals("a b\"c", config.text(Config.REQUIRE_PASS));
         assertEquals("it's", config.get(Config.CLUSTER_NAME));
         assertEquals(
                 "normal 7 0 0 slave 268435456 67108864 60 pubsub 1048576 524288 30", config.text(Config.OUTPUT_LIMITS));
@@ -54,7 +57,7 @@ class ConfigReaderTest {
         assertEquals(7002, config.get(Config.PORT));
         assertEquals(5, config.get(Config.TIMEOUT));
         assertEquals(List.of("127.0.0.1", "::1"), config.get(Config.BIND));
-        assertEquals("--a b", config.get(Config.REQUIRE_PASS));
+        assertEquals("--a b", config.text(Config.REQUIRE_PASS));
         assertEquals(9, config.get(Config.MAX_CLIENTS));
     }
 
@@ -62,7 +65,7 @@ class ConfigReaderTest {
     void directivesWithSeveralWordsEndAtTheNextOption() throws Exception {
         Config config = commandLine("--bind", "127.0.0.1", "--requirepass=secret", "--save", "60", "1", "--port=7002");
         assertEquals(List.of("127.0.0.1"), config.get(Config.BIND));
-        assertEquals("secret", config.get(Config.REQUIRE_PASS));
+        assertEquals("secret", config.text(Config.REQUIRE_PASS));
         assertEquals("60 1", config.text(Config.SAVE));
         assertEquals(7002, config.get(Config.PORT));
         assertEquals(
@@ -76,26 +79,101 @@ class ConfigReaderTest {
     }
 
     @Test
+    void anOptionAndItsValueMayBeOneWord() throws Exception {
+        Config config = commandLine("--requirepass s3=cret", "--save 60 1", "--masterauth 'a b'", "--port ", "7002");
+        assertEquals("s3=cret", config.text(Config.REQUIRE_PASS));
+        assertEquals("60 1", config.text(Config.SAVE));
+        assertEquals("a b", config.text(Config.MASTER_AUTH));
+        assertEquals(7002, config.get(Config.PORT));
+    }
+
+    @Test
+    void usersAndIncludesAreOptionsToo() throws Exception {
+        file("requirepass included");
+        Config config = commandLine("--user", "alice", "on", ">a b", "--dir", folder.toString(), "--include", "*.conf");
+        assertEquals(
+                List.of("on", ">a b"),
+                config.users().rules().get("alice").stream().map(Ascii::string).toList());
+        assertEquals("included", config.text(Config.REQUIRE_PASS));
+    }
+
+    /** The words are separated by strokes. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--requirepass my s3cret",
+                "--requirepass \"s3cret",
+                "--requirepas s3cret",
+                "--requirepas|my|s3cret",
+                "--requirepass|my|s3cret",
+                "--requirepass:s3cret",
+                "--requirepasss3cret",
+                "requirepass|s3cret",
+                "requirepass s3cret",
+                "-requirepass=s3cret",
+                "-a|s3cret",
+                "--port|7001|requirepass=s3cret",
+                "--port|--requirepass s3cret|--masterauth|my|s3cret",
+                "--bind|127.0.0.1 --requirepass s3cret",
+                "--join|redis://:s3cret@localhost:1",
+                "--replicaof|redis://:s3cret@localhost|1",
+                "--backup-target|s3://key:s3cret@bucket",
+                "--cluster-secret|s3cret\u00ff"
+            })
+    void noErrorOfTheCommandLineShowsAPassword(String words) {
+        String message = assertThrows(ConfigException.class, () -> commandLine(words.split("\\|")))
+                .getMessage();
+        assertFalse(message.contains("s3cret"), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "requirepass \"s3cret",
+                "requirepas s3cret",
+                "requirepass=s3cret",
+                "requirepass=s3cret x",
+                "s3cret",
+                "\"requirepass s3cret\" x",
+                "port 7001 requirepass s3cret",
+                "primaryauth my s3cret",
+                "tls-key-file-pass 's3cret",
+                "sentinel auth-pass mymaster s3cret",
+                "loadmodule x.so PASSWORD s3cret",
+                "usr alice on >s3cret",
+                "backup-target s3://key:s3cret@bucket",
+                "\u00a0requirepass s3cret",
+                "\"\" s3cret"
+            })
+    void noErrorOfAFileShowsAPassword(String line) throws IOException {
+        Path file = file(line);
+        String message = assertThrows(ConfigException.class, () -> new Config().read(file))
+                .getMessage();
+        assertTrue(message.startsWith(file + ", line 1: "), message);
+        assertFalse(message.contains("s3cret"), message);
+    }
+
+    @Test
     void aWrongCommandLineIsExplained() {
         assertEquals(
                 "2 directives can't be followed:\n  --nosuch: there is no such directive\n  --port: a value is missing",
                 assertThrows(ConfigException.class, () -> commandLine("--nosuch", "1", "--port", "--timeout", "1"))
                         .getMessage());
         assertEquals(
-                "there can be only one configuration file, not both a.conf and b.conf",
+                "there can be only one configuration file; an option begins with --",
                 assertThrows(ConfigException.class, () -> commandLine("a.conf", "b.conf"))
                         .getMessage());
     }
 
     @Test
     void aWrongLineIsNamedWithItsReason() throws IOException {
-        assertRefused("nosuch 3: there is no such directive", "nosuch 3");
+        assertRefused("nosuch: there is no such directive", "nosuch 3");
         assertRefused("port: wrong number of arguments", "port");
-        assertRefused("port 1 2: wrong number of arguments", "port 1 2");
-        assertRefused("dir \"a: unbalanced quotes", "dir \"a");
-        assertRefused("port 70000: argument must be between 0 and 65535 inclusive", "port 70000");
+        assertRefused("port: wrong number of arguments", "port 1 2");
+        assertRefused("unbalanced quotes", "dir \"a");
+        assertRefused("port: argument must be between 0 and 65535 inclusive", "port 70000");
         assertRefused(
-                "loadmodule x.so: Rondo has JSON and the filters built in, and loads no modules; leave it out",
+                "loadmodule: Rondo has JSON and the filters built in, and loads no modules; leave it out",
                 "loadmodule x.so");
     }
 
@@ -188,9 +266,13 @@ class ConfigReaderTest {
                 "cluster-slot-stats-enabled cpu net");
         Config config = new Config().read(file);
         assertEquals(
-                List.of("the arguments of loadmodule libvalkey_bloom.so", "loadmodule redisearch.so", "search-timeout"),
+                List.of(
+                        "the arguments of loadmodule libvalkey_bloom.so",
+                        "loadmodule redisearch.so",
+                        "search-timeout",
+                        "gopher-enabled"),
                 List.copyOf(config.effectless()));
-        assertEquals("secret", config.get(Config.MASTER_AUTH));
+        assertEquals("secret", config.text(Config.MASTER_AUTH));
         assertEquals(true, config.get(Config.SLOT_STATS));
         config.rewrite();
         assertEquals(config.effectless(), new Config().read(file).effectless());
@@ -198,7 +280,7 @@ class ConfigReaderTest {
 
     @Test
     void renamesAreCheckedAndKeptButNeverShown() throws Exception {
-        assertRefused("rename-command CONFIG ...: wrong number of arguments", "rename-command CONFIG my secret");
+        assertRefused("rename-command: wrong number of arguments", "rename-command CONFIG my secret");
         assertThrows(
                 ConfigException.class, () -> commandLine("--rename-command", "a", "x", "--rename-command", "b", "X"));
         Path file = file("rename-command NOSUCH secret");

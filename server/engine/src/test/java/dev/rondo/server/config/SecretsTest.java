@@ -34,7 +34,7 @@ class SecretsTest {
         Config config = load(new ConfigReader(new Config())
                 .file(file(
                         "rondo.conf", "dir " + folder, "requirepass-file password", "cluster-secret-file " + secret)));
-        assertEquals("p\u00e4ss word", config.get(Config.REQUIRE_PASS));
+        assertEquals("p\u00e4ss word", config.text(Config.REQUIRE_PASS));
         assertEquals("p\u00e4ss word", config.get(Config.CLUSTER_SECRET));
     }
 
@@ -42,17 +42,17 @@ class SecretsTest {
     void whatIsSetLaterCounts() throws Exception {
         Path secret = file("password", "of-file");
         Path first = file("rondo.conf", "requirepass of-line", "requirepass-file " + secret);
-        assertEquals("of-file", load(new ConfigReader(new Config()).file(first)).get(Config.REQUIRE_PASS));
+        assertEquals("of-file", load(new ConfigReader(new Config()).file(first)).text(Config.REQUIRE_PASS));
 
         Map<String, String> environment = Map.of("RONDO_REQUIREPASS", "of-environment");
         ConfigReader reader = new ConfigReader(new Config()).file(first).environment(environment);
-        assertEquals("of-environment", load(reader).get(Config.REQUIRE_PASS));
+        assertEquals("of-environment", load(reader).text(Config.REQUIRE_PASS));
 
         reader.option("requirepass", "of-option");
-        assertEquals("of-option", load(reader).get(Config.REQUIRE_PASS));
+        assertEquals("of-option", load(reader).text(Config.REQUIRE_PASS));
 
         reader.environment(Map.of("RONDO_REQUIREPASS_FILE", secret.toString()));
-        assertEquals("of-file", load(reader).get(Config.REQUIRE_PASS));
+        assertEquals("of-file", load(reader).text(Config.REQUIRE_PASS));
     }
 
     @Test
@@ -72,7 +72,7 @@ class SecretsTest {
         config.setAll(Map.of("requirepass", "new"));
         config.rewrite();
         assertTrue(Files.readString(conf).contains("requirepass-file \"\"\n"));
-        assertEquals("new", load(new ConfigReader(new Config()).file(conf)).get(Config.REQUIRE_PASS));
+        assertEquals("new", load(new ConfigReader(new Config()).file(conf)).text(Config.REQUIRE_PASS));
     }
 
     @Test

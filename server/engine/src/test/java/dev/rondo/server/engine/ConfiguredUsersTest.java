@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users of the configuration, in its own lines or in a file, from the start to the rewriting. */
 class ConfiguredUsersTest {
@@ -58,11 +60,11 @@ class ConfiguredUsersTest {
         }
     }
 
-    /** The client takes a char for a byte, so these are the bytes of the password as UTF-8. */
-    @Test
-    void aPasswordOfAnyAlphabetOutlastsRewriting() throws IOException {
+    /** The client takes a char for a byte, so these are the bytes of a password in UTF-8, and in Latin-1. */
+    @ParameterizedTest
+    @ValueSource(strings = {"p\u00c3\u00a4ss\u00e2\u0082\u00ac", "p\u00e4ss"})
+    void aPasswordOfAnyAlphabetOutlastsRewriting(String password) throws IOException {
         Path file = configuration("hz 20");
-        String password = "p\u00c3\u00a4ss\u00e2\u0082\u00ac";
         try (PlainEngine engine = PlainEngine.withFile(file)) {
             WireClient client = engine.connect();
             assertEquals("OK", client.call("CONFIG", "SET", "requirepass", password));
@@ -70,9 +72,9 @@ class ConfiguredUsersTest {
             assertEquals("OK", engine.connect().call("AUTH", password));
             assertEquals("OK", client.call("CONFIG", "REWRITE"));
             assertEquals(
-                    new Err("ERR CONFIG SET failed (possibly related to argument 'requirepass') - argument must be text"
+                    new Err("ERR CONFIG SET failed (possibly related to argument 'zone') - argument must be text"
                             + " in UTF-8"),
-                    client.call("CONFIG", "SET", "requirepass", "\u00ff"));
+                    client.call("CONFIG", "SET", "zone", "\u00ff"));
         }
         try (PlainEngine engine = PlainEngine.withFile(file)) {
             WireClient client = engine.connect();
@@ -187,7 +189,7 @@ class ConfiguredUsersTest {
     @Test
     void nodeWithWrongUsersDoesNotStart() throws IOException {
         assertRefused(
-                "user 'alice': Error in ACL SETUSER modifier '+nosuch': Unknown command or category name in ACL",
+                "user alice: Error in ACL SETUSER modifier '+nosuch': Unknown command or category name in ACL",
                 configuration("user alice +nosuch"));
         assertRefused(
                 "users can be defined in the configuration or in the file that aclfile names, not in both",
@@ -195,6 +197,24 @@ class ConfiguredUsersTest {
         assertRefused(
                 "aclfile: Error loading ACLs, opening file 'none.acl': No such file or directory",
                 configuration("aclfile none.acl"));
+    }
+
+    @Test
+    void aWrongRuleThatMayBeAPasswordIsNotShown() throws IOException {
+        assertRefused("user alice: Syntax error", configuration("user alice on s3cret"));
+        assertRefused(
+                "user alice: The password you are trying to remove from the user does not exist",
+                configuration("user alice on <s3cret"));
+        assertRefused(
+                "user alice: Unknown command or category name in ACL", configuration("user alice (+nosuch >s3cret)"));
+        assertRefused("user alice: Unmatched parenthesis in acl selector", configuration("user alice (>s3cret"));
+        assertRefused("user: a name can't contain blanks", configuration("user \"alice >s3cret\""));
+        Files.writeString(folder.resolve("users.acl"), "user alice\t>s3cret\nuser bob (+nosuch >s3cret)\n");
+        assertRefused(
+                "aclfile: 'users.acl:1: username 'alice...' contains invalid characters. users.acl:2: Unknown command"
+                        + " or category name in ACL. WARNING: ACL errors detected, no change to the previously active"
+                        + " ACL rules was performed",
+                configuration("aclfile users.acl"));
     }
 
     private void assertRefused(String sentence, Path file) {
@@ -210,7 +230,7 @@ class ConfiguredUsersTest {
     void linesThatCanMeanTwoThingsAreRefusedWhenTheyAreRead() throws IOException {
         assertEquals(
                 folder.resolve("rondo.conf")
-                        + ", line 2: user alice ...: Duplicate user found. A user can only be defined"
+                        + ", line 2: user: Duplicate user found. A user can only be defined"
                         + " once in config files",
                 failure(configuration("user alice on", "user alice off")));
     }

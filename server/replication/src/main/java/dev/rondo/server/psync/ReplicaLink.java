@@ -1,6 +1,7 @@
 package dev.rondo.server.psync;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.request.RequestDecoder;
 import dev.rondo.server.resp.Ascii;
@@ -11,7 +12,6 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,15 +60,16 @@ public final class ReplicaLink implements AutoCloseable {
      * @param ownPort the port that the source shows for this replica
      * @param timeoutMs the longest silence of the source
      */
-    public void connect(Endpoint source, String user, String password, int ownPort, int timeoutMs) throws IOException {
+    public void connect(Endpoint source, byte[] user, byte[] password, int ownPort, int timeoutMs) throws IOException {
         socket.connect(new InetSocketAddress(source.host(), source.port()), CONNECT_TIMEOUT_MS);
         socket.setSoTimeout(timeoutMs);
         socket.setTcpNoDelay(true);
         Socket outer = source.tls() == null ? socket : source.tls().over(socket, source.host(), source.port());
         in = new SourceReader(outer.getInputStream(), MAX_TRANSACTION_BYTES);
         out = outer.getOutputStream();
-        if (!password.isEmpty()) {
-            ask(user.isEmpty() ? new String[] {"AUTH", password} : new String[] {"AUTH", user, password});
+        if (password.length > 0) {
+            String secret = Ascii.string(password);
+            ask(user.length == 0 ? new String[] {"AUTH", secret} : new String[] {"AUTH", Ascii.string(user), secret});
         }
         ask("REPLCONF", "listening-port", Integer.toString(ownPort));
         ask("REPLCONF", "capa", "eof", "capa", "psync2", "capa", ReplicaDialects.RONDO_CAPABILITY);
@@ -80,16 +81,15 @@ public final class ReplicaLink implements AutoCloseable {
         send(words);
         String answer = in.line();
         if (!answer.startsWith("+")) {
-            throw new IOException("the source answers " + words[0] + " with: " + answer.substring(1));
+            throw new IOException(
+                    "the source answers " + words[0] + " with: " + Errors.withoutArguments(answer.substring(1)));
         }
         return answer;
     }
 
     private void send(String... words) throws IOException {
         ReplyWriter request = new ReplyWriter(64);
-        request.bulks(Stream.of(words)
-                .map(word -> word.getBytes(StandardCharsets.UTF_8))
-                .toArray(byte[][]::new));
+        request.bulks(Stream.of(words).map(Ascii::bytes).toArray(byte[][]::new));
         out.write(request.toByteArray());
         out.flush();
     }

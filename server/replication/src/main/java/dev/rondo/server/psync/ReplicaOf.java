@@ -49,7 +49,8 @@ public final class ReplicaOf implements AutoCloseable {
         int port();
 
         /** Reads the files for {@code tls-replication}; null without TLS. */
-        @Nullable ClientTls tls() throws IOException;
+        @Nullable
+        ClientTls tls() throws IOException;
     }
 
     private final NodeRuntime runtime;
@@ -196,8 +197,8 @@ public final class ReplicaOf implements AutoCloseable {
         Config config = parts.config();
         link.connect(
                 new Endpoint(to.host(), to.port(), host.tls()),
-                config.get(Config.MASTER_USER),
-                config.get(Config.MASTER_AUTH),
+                config.get(Config.MASTER_USER).bytes(),
+                config.get(Config.MASTER_AUTH).bytes(),
                 host.port(),
                 (int) Math.min(Integer.MAX_VALUE, TimeUnit.SECONDS.toMillis(config.get(Config.REPL_TIMEOUT))));
     }

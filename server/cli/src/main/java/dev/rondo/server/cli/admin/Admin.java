@@ -1,6 +1,8 @@
 package dev.rondo.server.cli.admin;
 
+import dev.rondo.server.cli.support.PasswordOption;
 import dev.rondo.server.cli.support.TlsOptions;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -13,6 +15,7 @@ import picocli.CommandLine.ParseResult;
 /** {@code rondo admin}: shows and directs a running cluster through one of its nodes. */
 public final class Admin {
     private static final String DEFAULT_NODE = "127.0.0.1:6379";
+    private static final PasswordOption PASSWORD = new PasswordOption("--password", "REDISCLI_AUTH");
     private static final TlsOptions TLS = new TlsOptions("--");
 
     private Admin() {}
@@ -48,11 +51,7 @@ public final class Admin {
                 .paramLabel("NAME")
                 .description("the user to log in as; default: default")
                 .build());
-        spec.addOption(OptionSpec.builder("--password")
-                .type(String.class)
-                .paramLabel("PASSWORD")
-                .description("default: the variable REDISCLI_AUTH, which other users can't see")
-                .build());
+        PASSWORD.addTo(spec);
         TLS.addTo(spec);
         actions().forEach(action -> spec.addSubcommand(action.spec().name(), action.spec()));
         return spec;
@@ -66,17 +65,16 @@ public final class Admin {
         }
         String node = options.matchedOptionValue("--node", DEFAULT_NODE);
         String user = options.matchedOptionValue("--user", "default");
-        String password = options.matchedOptionValue("--password", System.getenv("REDISCLI_AUTH"));
         String name = options.subcommand().commandSpec().name();
         Action action = actions().stream()
                 .filter(each -> each.spec().name().equals(name))
                 .findAny()
                 .orElseThrow();
-        try (Session session = new Session(out, node, user, password, TLS.read(options))) {
+        try (Session session = new Session(out, node, user, PASSWORD.read(options), TLS.read(options))) {
             action.body().run(session, options.subcommand());
             return 0;
         } catch (RespClient.ReplyException e) {
-            err.println("rondo: " + node + " answers: " + e.getMessage());
+            err.println("rondo: " + node + " answers: " + Errors.withoutArguments(String.valueOf(e.getMessage())));
         } catch (IOException e) {
             err.println("rondo: " + e.getMessage());
         }

@@ -1,5 +1,6 @@
 package dev.rondo.server.cli.transfer;
 
+import dev.rondo.server.config.ConfigLine;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.net.FreePorts;
@@ -91,13 +92,13 @@ public final class AofConverter implements AutoCloseable {
                             "cluster-enabled no",
                             "bind " + HOST,
                             "port " + port,
-                            "dir " + folder,
+                            "dir " + ConfigLine.quoted(folder.toString()),
                             "requirepass " + password,
                             "save \"\"",
                             "databases " + StoredKey.MAX_DATABASES,
                             "appendonly yes",
                             "appenddirname log",
-                            "appendfilename " + logName));
+                            "appendfilename " + ConfigLine.quoted(logName)));
             this.process = server(List.of(configuration.toString()))
                     .redirectErrorStream(true)
                     .redirectOutput(output().toFile())

@@ -11,6 +11,7 @@ import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -67,8 +68,8 @@ final class PrimaryImport implements AutoCloseable {
     private boolean connect(StreamPosition from) throws IOException {
         link.connect(
                 new Endpoint(address().getHost(), address().getPort(), source.tls()),
-                Objects.toString(source.user(), ""),
-                Objects.toString(source.password(), ""),
+                Objects.toString(source.user(), "").getBytes(StandardCharsets.UTF_8),
+                Objects.toString(source.password(), "").getBytes(StandardCharsets.UTF_8),
                 0,
                 TIMEOUT_MS);
         return link.resume(from);

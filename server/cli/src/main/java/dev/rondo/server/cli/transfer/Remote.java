@@ -3,7 +3,9 @@ package dev.rondo.server.cli.transfer;
 import dev.rondo.membership.HostPort;
 import dev.rondo.server.backup.ClusterLinks;
 import dev.rondo.server.backup.RespLink;
+import dev.rondo.server.cli.support.PasswordOption;
 import dev.rondo.server.cli.support.TlsOptions;
+import dev.rondo.server.command.Errors;
 import dev.rondo.server.net.RespClient;
 import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
@@ -55,6 +57,10 @@ record Remote(
             return new Names(address, "--", "REDISCLI_AUTH");
         }
 
+        private PasswordOption password() {
+            return new PasswordOption(prefix + "password", variable);
+        }
+
         void addTo(CommandSpec spec) {
             spec.addOption(OptionSpec.builder(address)
                     .type(String.class)
@@ -66,11 +72,7 @@ record Remote(
                     .paramLabel("NAME")
                     .description("the user to log in as; default: default")
                     .build());
-            spec.addOption(OptionSpec.builder(prefix + "password")
-                    .type(String.class)
-                    .paramLabel("PASSWORD")
-                    .description("default: the variable " + variable + ", which other users can't see")
-                    .build());
+            password().addTo(spec);
             new TlsOptions(prefix).addTo(spec);
         }
 
@@ -81,7 +83,7 @@ record Remote(
                 return new Remote(
                         new HostAndPort(parsed.host(), parsed.port()),
                         options.matchedOptionValue(prefix + "user", null),
-                        options.matchedOptionValue(prefix + "password", System.getenv(variable)),
+                        password().read(options),
                         new TlsOptions(prefix).read(options));
             } catch (IllegalArgumentException e) {
                 throw new IOException(address + " " + text + " is not HOST:PORT", e);
@@ -181,6 +183,6 @@ record Remote(
         while (cause.getCause() != null) {
             cause = cause.getCause();
         }
-        return String.valueOf(cause.getMessage());
+        return Errors.withoutArguments(String.valueOf(cause.getMessage()));
     }
 }

@@ -1,7 +1,5 @@
 package dev.rondo.server.command.admin;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.rondo.server.acl.AclFile;
 import dev.rondo.server.acl.RuleException;
 import dev.rondo.server.acl.User;
@@ -13,6 +11,7 @@ import dev.rondo.server.command.Call;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
 import java.io.IOException;
@@ -100,7 +99,7 @@ final class AclFileCommands {
 
     private synchronized @Nullable String loadPassword(Client caller) {
         try {
-            String password = parts.config().secrets().reloadPassword();
+            Credential password = parts.config().secrets().reloadPassword();
             setPassword(parts, caller, password);
             parts.shared().passwordFileHas(caller, password);
             return null;
@@ -110,10 +109,9 @@ final class AclFileCommands {
     }
 
     /** Puts a value of requirepass into effect. */
-    static void setPassword(NodeParts parts, Client caller, String password) {
+    static void setPassword(NodeParts parts, Client caller, Credential password) {
         Users users = parts.node().get().access().users();
-        parts.shared()
-                .changeUsers(caller, List.of(User.DEFAULT_NAME), () -> users.defaultPassword(password.getBytes(UTF_8)));
+        parts.shared().changeUsers(caller, List.of(User.DEFAULT_NAME), () -> users.defaultPassword(password.bytes()));
     }
 
     private synchronized @Nullable String save(AclFile file, Client caller) {

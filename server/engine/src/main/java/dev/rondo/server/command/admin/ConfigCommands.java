@@ -16,6 +16,7 @@ import dev.rondo.server.command.Routing;
 import dev.rondo.server.command.Routing.ResponsePolicy;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.NodeParts;
@@ -23,7 +24,6 @@ import dev.rondo.server.encoding.Glob;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -122,10 +122,10 @@ public final class ConfigCommands {
     }
 
     /** Only a user who could replace a secret may see it. Any other user would gain rights. */
-    private String shownValue(Directive<?> directive, boolean maySet) {
-        String value = parts.config().text(directive);
+    private byte[] shownValue(Directive<?> directive, boolean maySet) {
+        byte[] value = parts.config().encoded(directive);
         boolean mayReplace = maySet && directive.isMutable();
-        return directive.isSecret() && !value.isEmpty() && !mayReplace ? "(redacted)" : value;
+        return directive.isSecret() && value.length > 0 && !mayReplace ? Ascii.bytes("(redacted)") : value;
     }
 
     private void show(List<byte[]> patterns, boolean maySet, ReplyWriter reply) {
@@ -151,7 +151,7 @@ public final class ConfigCommands {
         reply.map(shown.size());
         shown.forEach((name, directive) -> {
             reply.bulk(name);
-            reply.bulk(shownValue(directive, maySet).getBytes(StandardCharsets.UTF_8));
+            reply.bulk(shownValue(directive, maySet));
         });
     }
 
@@ -160,7 +160,7 @@ public final class ConfigCommands {
         if (call.count() % 2 != 0) {
             throw CommandException.syntax();
         }
-        Map<String, String> values = new LinkedHashMap<>();
+        Map<String, byte[]> values = new LinkedHashMap<>();
         List<String> effectless = new ArrayList<>();
         boolean readsFiles = false;
         boolean mayChangeProtected = parts.config()
@@ -177,7 +177,7 @@ public final class ConfigCommands {
             if (!directive.isMutable()) {
                 throw failed(name, "can't set immutable config");
             }
-            if (values.put(name.toLowerCase(Locale.ROOT), text(name, call.argument(i + 1))) != null) {
+            if (values.put(name.toLowerCase(Locale.ROOT), call.argument(i + 1)) != null) {
                 throw failed(name, "duplicate parameter");
             }
             readsFiles |= directive.isOfTls();
@@ -194,32 +194,24 @@ public final class ConfigCommands {
         }
     }
 
-    private Consumer<ReplyWriter> change(Client client, Map<String, String> values, List<String> effectless) {
-        String oldPassword = parts.config().get(Config.REQUIRE_PASS);
+    private Consumer<ReplyWriter> change(Client client, Map<String, byte[]> values, List<String> effectless) {
+        byte[] oldPassword = parts.config().encoded(Config.REQUIRE_PASS);
         try {
-            parts.config().setAll(values);
+            parts.config().setBytes(values);
         } catch (ConfigException e) {
             return reply -> reply.error(FAILED + e.getMessage());
         }
         parts.shared().settingsChanged(client, values.keySet());
-        String password = values.get(Config.REQUIRE_PASS.name());
+        byte[] password = values.get(Config.REQUIRE_PASS.name());
         // Redis ignores an unchanged value. But a cluster node does not know a password that was set on another one.
-        if (password != null && (!password.equals(oldPassword) || parts.shared().hasOtherNodes())) {
-            AclFileCommands.setPassword(parts, client, password);
+        if (password != null
+                && (!Arrays.equals(password, oldPassword) || parts.shared().hasOtherNodes())) {
+            AclFileCommands.setPassword(parts, client, new Credential(password));
         }
         if (!effectless.isEmpty()) {
             log.info("CONFIG SET has taken what has no effect here: {}", String.join(", ", effectless));
         }
         return ReplyWriter::ok;
-    }
-
-    /** Decodes a value. It must be UTF-8, since the configuration file is a text file. */
-    private static String text(String name, byte[] value) {
-        String text = new String(value, StandardCharsets.UTF_8);
-        if (!Arrays.equals(value, text.getBytes(StandardCharsets.UTF_8))) {
-            throw failed(name, "argument must be text in UTF-8");
-        }
-        return text;
     }
 
     private static CommandException failed(String name, String why) {

@@ -1,7 +1,9 @@
 package dev.rondo.server.net.tls;
 
+import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.bouncycastle.openssl.PEMEncryptedKeyPair;
@@ -32,8 +34,10 @@ final class KeyConversion {
         }
         try {
             if (key instanceof PEMEncryptedKeyPair pair) {
-                return pair.decryptKeyPair(new BcPEMDecryptorProvider(password.toCharArray()))
-                        .getPrivateKeyInfo();
+                // For this format, Bouncy Castle takes each char for one byte.
+                char[] bytes =
+                        Ascii.string(password.getBytes(StandardCharsets.UTF_8)).toCharArray();
+                return pair.decryptKeyPair(new BcPEMDecryptorProvider(bytes)).getPrivateKeyInfo();
             }
             return ((PKCS8EncryptedPrivateKeyInfo) key)
                     .decryptPrivateKeyInfo(new JcePKCSPBEInputDecryptorProviderBuilder()

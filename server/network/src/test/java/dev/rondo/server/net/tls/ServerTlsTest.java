@@ -8,6 +8,7 @@ import dev.rondo.server.net.tls.TlsSettings.Clients;
 import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -80,6 +81,12 @@ class ServerTlsTest {
         with("req.crt", "req.key", "s3cret");
         openssl("ec -in ec.key -aes256 -out old.key -passout pass:s3cret");
         with("ec.crt", "old.key", "s3cret");
+        String beyondAscii = "p\u00e4ss\u20ac";
+        Files.writeString(folder.resolve("password"), beyondAscii);
+        for (String command : List.of("ec -aes256", "pkcs8 -topk8")) {
+            openssl(command + " -in ec.key -out beyond.key -passout file:password");
+            with("ec.crt", "beyond.key", beyondAscii);
+        }
         assertEquals(
                 "tls-key-file: the key is encrypted; set tls-key-file-pass", refusal("ec.crt", "encrypted.key", ""));
         assertEquals(

@@ -10,6 +10,7 @@ import dev.rondo.server.client.Client;
 import dev.rondo.server.cluster.ClusterService;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.dispatch.Scripts;
@@ -183,11 +184,11 @@ public final class ClusterState implements SharedState, AutoCloseable {
     }
 
     @Override
-    public void checkSettings(Map<String, String> texts) {
+    public void checkSettings(Map<String, byte[]> values) {
         Map<String, Integer> sizes = new HashMap<>();
-        texts.forEach((name, text) -> {
+        values.forEach((name, value) -> {
             if (requireNonNull(Config.find(name)).isOfCluster()) {
-                sizes.put(name, text.length());
+                sizes.put(name, value.length);
             }
         });
         checkRoom(StateKind.SETTING, sizes);
@@ -262,7 +263,7 @@ public final class ClusterState implements SharedState, AutoCloseable {
     }
 
     @Override
-    public void passwordFileHas(Client client, String password) {
+    public void passwordFileHas(Client client, Credential password) {
         noteFiles(client, () -> edits.filesHavePassword(password));
     }
 

@@ -8,6 +8,7 @@ import dev.rondo.server.acl.Passwords;
 import dev.rondo.server.acl.User;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.state.StateEntry;
 import dev.rondo.server.state.StateKind;
@@ -52,7 +53,7 @@ final class ConfigEdits {
     // The configuration of this start.
     private final Map<String, User> configuredUsers = new HashMap<>();
     private final Map<String, String> configuredSettings = new HashMap<>();
-    private final String password;
+    private final Credential password;
 
     /** The digest of each item, as the configuration had it last, and the versions above. */
     private Map<String, String> known;
@@ -85,7 +86,8 @@ final class ConfigEdits {
     }
 
     private static boolean isOpenDefault(User user) {
-        return user.isDefault() && user.toString().equals(User.defaultWith("").toString());
+        return user.isDefault()
+                && user.toString().equals(User.defaultWith(new byte[0]).toString());
     }
 
     private static @Nullable String digest(@Nullable Object value) {
@@ -189,7 +191,7 @@ final class ConfigEdits {
         if (user == null) {
             users.remove(name);
         } else if (user.isDefault() && !config.hasRulesForDefault()) {
-            users.defaultPassword(password.getBytes(UTF_8)); // its permissions stay
+            users.defaultPassword(password.bytes()); // its permissions stay
         } else if (users.find(name) != null || !known.containsKey(USER + name)) { // only a new line creates a user
             users.put(user);
         }
@@ -244,8 +246,8 @@ final class ConfigEdits {
         remember(items);
     }
 
-    void filesHavePassword(String newPassword) {
-        remember(Collections.singletonMap(USER + User.DEFAULT_NAME, digest(User.defaultWith(newPassword))));
+    void filesHavePassword(Credential newPassword) {
+        remember(Collections.singletonMap(USER + User.DEFAULT_NAME, digest(User.defaultWith(newPassword.bytes()))));
     }
 
     /** CONFIG REWRITE writes a default value only into an existing line. */

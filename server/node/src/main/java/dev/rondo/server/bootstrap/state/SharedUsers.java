@@ -1,7 +1,5 @@
 package dev.rondo.server.bootstrap.state;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.rondo.server.acl.Account;
 import dev.rondo.server.acl.AclFile;
 import dev.rondo.server.acl.AclRules;
@@ -11,6 +9,7 @@ import dev.rondo.server.acl.Users;
 import dev.rondo.server.client.Clients;
 import dev.rondo.server.command.CommandException;
 import dev.rondo.server.config.Config;
+import dev.rondo.server.config.Credential;
 import dev.rondo.server.dispatch.Node;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.state.StateChange;
@@ -165,9 +164,9 @@ final class SharedUsers {
     }
 
     /** Only hashes travel. So requirepass shows the password that this node was given, as long as it is valid. */
-    void showPassword(String password) {
+    void showPassword(Credential password) {
         User user = users.defaultAccount().user();
-        boolean isValid = !user.needsNoPassword() && user.admits(password.getBytes(UTF_8));
-        config.correct(Config.REQUIRE_PASS, isValid ? password : "");
+        boolean isValid = !user.needsNoPassword() && user.admits(password.bytes());
+        config.correct(Config.REQUIRE_PASS, isValid ? password : Credential.NONE);
     }
 }

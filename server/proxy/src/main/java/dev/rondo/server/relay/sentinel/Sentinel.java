@@ -54,7 +54,8 @@ public final class Sentinel {
 
     /** Creates the handler of the port for one event loop. */
     public RequestHandler newHandler(Node node) {
-        SentinelAccess access = new SentinelAccess(node, config.get(Config.SENTINEL_PASSWORD));
+        SentinelAccess access =
+                new SentinelAccess(node, config.get(Config.SENTINEL_PASSWORD).bytes());
         return new SentinelHandler(
                 this, command, access, node.databases().memory().reservations());
     }

@@ -30,10 +30,10 @@ final class SentinelAccess {
     private final Users users;
     private final @Nullable User ofPassword; // null without sentinel-password
 
-    SentinelAccess(Node node, String password) {
+    SentinelAccess(Node node, byte[] password) {
         this.node = node;
         this.users = node.access().users();
-        this.ofPassword = password.isEmpty() ? null : User.defaultWith(password);
+        this.ofPassword = password.length == 0 ? null : User.defaultWith(password);
     }
 
     /** Whether neither this port nor the server asks for a password. */

@@ -13,34 +13,34 @@ final class BusDiagnostics {
 
     private BusDiagnostics() {}
 
-    /** Returns several lines of text; any thread. */
+    /** Returns one line for the log; any thread. */
     static String of(JChannel channel) {
         StringBuilder text = new StringBuilder();
         ProtocolStack stack = channel.getProtocolStack();
-        line(text, "view", channel.getView());
+        add(text, "view", channel.getView());
         GMS gms = find(stack, GMS.class);
         if (gms != null) {
-            line(text, "merge in progress", gms.getMergeId());
-            line(text, "merge task, killer", gms.isMergeTaskRunning() + ", " + gms.isMergeKillerRunning());
-            line(text, "view handler suspended", gms.isViewHandlerSuspended());
-            line(text, "view handler", gms.dumpViewHandlerQueue());
-            line(text, "previous views", gms.printPreviousViews());
+            add(text, "merge in progress", gms.getMergeId());
+            add(text, "merge task, killer", gms.isMergeTaskRunning() + ", " + gms.isMergeKillerRunning());
+            add(text, "view handler suspended", gms.isViewHandlerSuspended());
+            add(text, "view handler", gms.dumpViewHandlerQueue());
+            add(text, "previous views", gms.printPreviousViews());
         }
         MERGE3 merging = find(stack, MERGE3.class);
         if (merging != null) {
-            line(text, "views heard of", merging.dumpViews());
-            line(
+            add(text, "views heard of", merging.dumpViews());
+            add(
                     text,
                     "sending views, comparing them",
                     merging.isInfoSenderRunning() + ", " + merging.isViewConsistencyCheckerRunning());
         }
         UNICAST4 unicast = find(stack, UNICAST4.class);
         if (unicast != null) {
-            line(text, "windows", unicast.printConnections());
+            add(text, "windows", unicast.printConnections());
         }
         if (stack.getTransport() instanceof BusTcp transport) {
-            line(text, "sockets", transport.printConnections());
-            line(
+            add(text, "sockets", transport.printConnections());
+            add(
                     text,
                     "threads",
                     transport.getThreadPool().getThreadPoolSizeActive() + " of "
@@ -54,10 +54,10 @@ final class BusDiagnostics {
         return stack.findProtocol(type);
     }
 
-    private static void line(StringBuilder text, String name, @Nullable Object value) {
-        text.append("\n\t")
+    private static void add(StringBuilder text, String name, @Nullable Object value) {
+        text.append(text.isEmpty() ? "" : "; ")
                 .append(name)
                 .append(": ")
-                .append(String.valueOf(value).strip().replace("\n", "\n\t\t"));
+                .append(String.valueOf(value).strip().replaceAll("\\s*\n\\s*", " | "));
     }
 }

@@ -9,18 +9,15 @@ import java.util.concurrent.atomic.LongAdder;
 public final class ErrorStats {
     /** Maximum number of codes, as in Redis. Further codes, which only scripts can cause, are not counted. */
     private static final int MAX_CODES = 128;
-    /** Longer codes, which only scripts can cause, are not counted either. */
-    private static final int MAX_CODE_LENGTH = 64;
+    /** As in Redis, an error that does not begin with a code of at most this length and a blank counts as ERR. */
+    private static final int MAX_CODE_LENGTH = 30;
 
     private final Map<String, LongAdder> byCode = new ConcurrentHashMap<>();
 
     /** Counts an error such as "ERR syntax error". */
     public void count(String error) {
         int blank = error.indexOf(' ');
-        String code = blank < 0 ? error : error.substring(0, blank);
-        if (code.length() > MAX_CODE_LENGTH) {
-            return;
-        }
+        String code = blank < 0 || blank > MAX_CODE_LENGTH ? "ERR" : error.substring(0, blank);
         LongAdder counter = byCode.get(code);
         if (counter == null && byCode.size() < MAX_CODES) {
             counter = byCode.computeIfAbsent(code, c -> new LongAdder());

@@ -45,6 +45,11 @@ public final class Ascii {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
+    /** The UTF-8 of a setting or a path, with one char for each byte, as the strings of replies have it. */
+    public static String utf8(String text) {
+        return string(text.getBytes(StandardCharsets.UTF_8));
+    }
+
     /** Like {@link #string}, but ends before the first zero byte, as C strings do, and so Redis's error messages. */
     public static String cString(byte[] bytes) {
         int length = 0;

@@ -256,9 +256,9 @@ public final class ReplyWriter {
         raw(QUEUED);
     }
 
-    /** A status reply; {@code text} must hold no line break. */
+    /** A status reply. Line breaks become blanks. */
     public void simple(String text) {
-        line('+', text);
+        line('+', OneLine.withBlanks(text));
     }
 
     /**
@@ -266,18 +266,23 @@ public final class ReplyWriter {
      * at the end, where they are removed.
      */
     public void error(String codeAndMessage) {
-        lastError = codeAndMessage;
-        countedError(codeAndMessage);
+        String line = errorLine(codeAndMessage);
+        lastError = line;
+        countedError(line);
     }
 
     /** Like {@link #error}, for an error that the statistics include already. */
     public void countedError(String codeAndMessage) {
         hasError = true;
+        line('-', errorLine(codeAndMessage));
+    }
+
+    private static String errorLine(String codeAndMessage) {
         int length = codeAndMessage.length();
         while (length > 0 && isLineBreak(codeAndMessage.charAt(length - 1))) {
             length--;
         }
-        line('-', codeAndMessage.substring(0, length).replace('\r', ' ').replace('\n', ' '));
+        return OneLine.withBlanks(codeAndMessage.substring(0, length));
     }
 
     private static boolean isLineBreak(char c) {
@@ -553,7 +558,8 @@ public final class ReplyWriter {
             return;
         }
         for (int i = 0; i < text.length(); i++) {
-            buffer[size++] = (byte) text.charAt(i);
+            char c = text.charAt(i);
+            buffer[size++] = (byte) (c <= 0xff ? c : '?'); // the low byte of a letter can be CR or LF
         }
     }
 

@@ -13,16 +13,17 @@ class ErrorStatsTest {
     void errorsAreCountedByTheirFirstWord() {
         stats.count("ERR one");
         stats.count("ERR two");
-        stats.count("EXECABORT");
-        assertEquals(Map.of("ERR", 2L, "EXECABORT", 1L), stats.counts());
+        stats.count("EXECABORT three");
+        stats.count("four");
+        assertEquals(Map.of("ERR", 3L, "EXECABORT", 1L), stats.counts());
     }
 
     @Test
     void neitherManyNorLongCodesAreKept() {
-        stats.count("x".repeat(65) + " y");
-        assertEquals(Map.of(), stats.counts());
+        stats.count("x".repeat(31) + " y");
+        assertEquals(Map.of("ERR", 1L), stats.counts());
         for (int i = 0; i < 1000; i++) {
-            stats.count("CODE" + i);
+            stats.count("CODE" + i + " text");
         }
         assertEquals(128, stats.counts().size());
     }

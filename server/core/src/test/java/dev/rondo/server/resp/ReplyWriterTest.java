@@ -63,6 +63,13 @@ class ReplyWriterTest {
         assertWritten("$2\r\nab\r\n", "=6\r\ntxt:ab\r\n", reply -> reply.verbatim("txt", Ascii.bytes("ab")));
     }
 
+    /** The low bytes of these letters are CR and LF. */
+    @Test
+    void noTextEndsTheLineOfAStatusOrAnError() {
+        assertSame("+a  b??\r\n", reply -> reply.simple("a\r\nbčĊ"));
+        assertSame("-ERR ??+OK\r\n", reply -> reply.error("ERR čĊ+OK"));
+    }
+
     @Test
     void errorsAreOneLineAndRemembered() {
         ReplyWriter writer = new ReplyWriter();

@@ -3,6 +3,7 @@ package dev.rondo.server.client;
 import dev.rondo.server.client.session.Transaction;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.net.Connection;
+import dev.rondo.server.resp.OneLine;
 
 /** Formats a client as a line of CLIENT LIST. */
 public final class ClientLine {
@@ -35,8 +36,8 @@ public final class ClientLine {
         long outputBytes = connection.pendingOutputBytes();
         long inputBytes = connection.pendingInputBytes();
         return "id=" + client.id()
-                + " addr=" + address
-                + " laddr=" + connection.localAddress()
+                + " addr=" + word(address)
+                + " laddr=" + word(connection.localAddress())
                 + " fd=" + connection.fileDescriptor()
                 + " name=" + name
                 + " age=" + seconds(nowMs - client.connectedAtMs())
@@ -56,7 +57,7 @@ public final class ClientLine {
                 + " tot-mem=" + client.memoryBytes()
                 + " events=" + (connection.isServed() ? "r" : "") + (outputBytes > 0 ? "w" : "")
                 + " cmd=" + (last == null ? "NULL" : last.fullName())
-                + " user=" + client.login().account().name()
+                + " user=" + word(client.login().account().name())
                 + " redir=" + client.tracking().redirection()
                 + " resp=" + client.options().protocol()
                 + " lib-name=" + shown(client.names().libraryName())
@@ -73,6 +74,11 @@ public final class ClientLine {
     /** Cuts a name that a client has chosen. Lists copy it, and logs keep it after the client has gone. */
     static String shown(String name) {
         return name.substring(0, Math.min(name.length(), MAX_NAME_BYTES));
+    }
+
+    /** For the path of a Unix socket and the name of a user. The other names can have only graphic characters. */
+    private static String word(String text) {
+        return OneLine.field(text, " ");
     }
 
     private static long seconds(long ms) {

@@ -9,6 +9,7 @@ import static dev.rondo.server.config.ValueParsers.choice;
 import static dev.rondo.server.config.ValueParsers.count;
 import static dev.rondo.server.config.ValueParsers.folder;
 import static dev.rondo.server.config.ValueParsers.fraction;
+import static dev.rondo.server.config.ValueParsers.host;
 import static dev.rondo.server.config.ValueParsers.integer;
 import static dev.rondo.server.config.ValueParsers.integerWithin;
 import static dev.rondo.server.config.ValueParsers.octal;
@@ -360,15 +361,15 @@ public final class Config {
     public static final Directive<Integer> CLUSTER_PORT = add(atStart("cluster-port", 0, integer(0, 65_535)));
 
     /** The address that clients are sent to; empty = from {@code bind}. */
-    public static final Directive<String> ANNOUNCE_IP = add(atStart("cluster-announce-ip", "", string()));
+    public static final Directive<String> ANNOUNCE_IP = add(atStart("cluster-announce-ip", "", host()));
     /** Clients are sent here instead, if that address is no IPv6 address. */
     public static final Directive<String> ANNOUNCE_CLIENT_IPV4 =
-            add(atStart("cluster-announce-client-ipv4", "", string()));
+            add(atStart("cluster-announce-client-ipv4", "", host()));
     /** Clients are sent here instead, if that address is an IPv6 address. */
     public static final Directive<String> ANNOUNCE_CLIENT_IPV6 =
-            add(atStart("cluster-announce-client-ipv6", "", string()));
+            add(atStart("cluster-announce-client-ipv6", "", host()));
     /** The host name of this node. */
-    public static final Directive<String> ANNOUNCE_HOSTNAME = add(atStart("cluster-announce-hostname", "", string()));
+    public static final Directive<String> ANNOUNCE_HOSTNAME = add(atStart("cluster-announce-hostname", "", host()));
     /** Whether clients are sent to this node's {@code ip} or {@code hostname}. */
     public static final Directive<String> ENDPOINT_TYPE =
             add(atStart("cluster-preferred-endpoint-type", "ip", choice("ip", "hostname")));

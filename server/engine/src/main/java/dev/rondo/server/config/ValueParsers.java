@@ -30,6 +30,11 @@ final class ValueParsers {
         return new Text(Pattern.compile(pattern).asMatchPredicate(), refusal);
     }
 
+    /** A host name or an IP address. It becomes a word of replies such as CLUSTER NODES. */
+    static ValueParser<String> host() {
+        return string("[\\w.:%\\[\\]-]{0,255}", "argument must be a host name or an IP address");
+    }
+
     private record Text(Predicate<String> condition, String refusal) implements ValueParser<String> {
         @Override
         public String parse(String text, String present) throws ConfigException {

@@ -8,7 +8,6 @@ import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.net.Connection;
 import dev.rondo.server.net.Hold;
-import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.resp.ReplyWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -109,7 +108,8 @@ final class HeldReplies {
      * Takes the replies of the batch if one of them must wait or has become an error. Otherwise returns null, and the
      * connection sends {@code reply} as it is.
      */
-    @Nullable Hold hold(Connection connection, ReplyWriter reply) {
+    @Nullable
+    Hold hold(Connection connection, ReplyWriter reply) {
         if (ledger.size() == 0) {
             return null;
         }
@@ -288,7 +288,7 @@ final class HeldReplies {
                     errors.accept(error);
                     out = out == null ? ReplyWriter.referring(0) : out;
                     copy(done, each.from, out);
-                    out.raw(Ascii.bytes("-" + error + "\r\n"));
+                    out.countedError(error);
                     done = each.to;
                 }
             }

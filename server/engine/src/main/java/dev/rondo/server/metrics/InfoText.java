@@ -1,6 +1,8 @@
 package dev.rondo.server.metrics;
 
-/** Collects the lines of INFO. Confined to one thread. */
+import dev.rondo.server.resp.OneLine;
+
+/** Collects the lines of INFO. No name or value can add a line or a field. Confined to one thread. */
 public final class InfoText {
     private static final String[] UNITS = {"B", "K", "M", "G", "T", "P"};
 
@@ -14,13 +16,17 @@ public final class InfoText {
     }
 
     public InfoText field(String name, String value) {
-        text.append(name).append(':').append(value).append("\r\n");
+        begin(name).append(OneLine.field(value, "")).append("\r\n");
         return this;
     }
 
     public InfoText field(String name, long value) {
-        text.append(name).append(':').append(value).append("\r\n");
+        begin(name).append(value).append("\r\n");
         return this;
+    }
+
+    private StringBuilder begin(String name) {
+        return text.append(OneLine.field(name, "#:")).append(':');
     }
 
     /** A flag: 1 or 0. */

@@ -7,6 +7,7 @@ import dev.rondo.lua.LuaTable;
 import dev.rondo.lua.VirtualMachine;
 import dev.rondo.server.encoding.ScoreText;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.OneLine;
 import dev.rondo.server.resp.ReplyWriter;
 import org.jspecify.annotations.Nullable;
 
@@ -76,11 +77,11 @@ final class ScriptReply {
         if (table.get(ErrorTable.MESSAGE) instanceof LuaString) {
             error(table, text(table));
         } else if (table.get(OK) instanceof LuaString status) {
-            reply.simple(line(Ascii.cString(status.bytes())));
+            reply.simple(Ascii.cString(status.bytes()));
         } else if (table.get(DOUBLE) instanceof Double number) {
             reply.doubleText(Double.isNaN(number) ? "nan" : ScoreText.text(number));
         } else if (table.get(BIG_NUMBER) instanceof LuaString number) {
-            reply.bigNumber(line(number.toString()));
+            reply.bigNumber(OneLine.withBlanks(number.toString()));
         } else if (!(table.get(VERBATIM) instanceof LuaTable verbatim && isVerbatim(verbatim))) {
             if (table.get(MAP) instanceof LuaTable map) {
                 map(map, level);
@@ -90,10 +91,6 @@ final class ScriptReply {
                 array(table, level);
             }
         }
-    }
-
-    private static String line(String text) {
-        return text.replace('\r', ' ').replace('\n', ' ');
     }
 
     /** Writes a text with its format. Returns false and writes nothing if one of them is missing. */

@@ -7,6 +7,7 @@ import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.dispatch.RetryableErrors;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.OneLine;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -175,12 +176,14 @@ final class ForwardedRequest implements Link.ReplyHandler {
         return needsExclusiveLink || isBound;
     }
 
-    @Nullable Member node() {
+    @Nullable
+    Member node() {
         return node;
     }
 
     /** The connection that only this request uses; null if it uses a shared one, or has none yet. */
-    @Nullable Link exclusiveLink() {
+    @Nullable
+    Link exclusiveLink() {
         return link;
     }
 
@@ -362,7 +365,7 @@ final class ForwardedRequest implements Link.ReplyHandler {
     // ---- replies ----
 
     static byte[] error(String text) {
-        return Ascii.bytes("-" + text.replace('\r', ' ').replace('\n', ' ') + "\r\n");
+        return Ascii.bytes("-" + OneLine.withBlanks(text) + "\r\n");
     }
 
     static String text(byte[] error) {

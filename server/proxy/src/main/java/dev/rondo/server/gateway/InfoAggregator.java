@@ -64,7 +64,7 @@ final class InfoAggregator {
 
     private static Map<String, Map<String, String>> sections(String text) {
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
-        for (String section : text.split("(?m)^# ", -1)) {
+        for (String section : text.split("(?md)^# ", -1)) {
             section.lines().findFirst().ifPresent(title -> sections.put(title, fields(section, "\r\n", ':')));
         }
         return sections;

@@ -131,6 +131,13 @@ class ReplyAggregatorTest {
         assertEquals(section.apply(merged), InfoAggregator.merge(List.of(section.apply(own), section.apply(other))));
     }
 
+    /** In UTF-8, this letter ends with the byte that Java's patterns take for the line end NEL. */
+    @Test
+    void aValueOfInfoBeginsNoSection() {
+        String section = "# Server\r\navailability_zone:" + Ascii.utf8("Å# Replication") + "\r\n";
+        assertEquals(section + "server_scope:node\r\n", InfoAggregator.merge(List.of(section)));
+    }
+
     private static String bulk(String text) {
         return "$" + text.length() + "\r\n" + text + "\r\n";
     }

@@ -70,13 +70,14 @@ public final class Admin {
                 .filter(each -> each.spec().name().equals(name))
                 .findAny()
                 .orElseThrow();
-        try (Session session = new Session(out, node, user, PASSWORD.read(options), TLS.read(options))) {
+        Output errors = new Output(err);
+        try (Session session = new Session(new Output(out), node, user, PASSWORD.read(options), TLS.read(options))) {
             action.body().run(session, options.subcommand());
             return 0;
         } catch (RespClient.ReplyException e) {
-            err.println("rondo: " + node + " answers: " + Errors.withoutArguments(String.valueOf(e.getMessage())));
+            errors.println("rondo: " + node + " answers: " + Errors.withoutArguments(String.valueOf(e.getMessage())));
         } catch (IOException e) {
-            err.println("rondo: " + e.getMessage());
+            errors.println("rondo: " + e.getMessage());
         }
         return 1;
     }

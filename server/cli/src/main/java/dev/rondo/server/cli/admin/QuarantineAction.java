@@ -7,7 +7,6 @@ import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.resp.Ascii;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -25,12 +24,12 @@ final class QuarantineAction {
     private static final int RELEASE_ATTEMPTS = 3;
 
     private final KeyClient client;
-    private final PrintStream out;
+    private final Output out;
     private final boolean releases;
     private long keys;
     private long failures;
 
-    private QuarantineAction(KeyClient client, PrintStream out, boolean releases) {
+    private QuarantineAction(KeyClient client, Output out, boolean releases) {
         this.client = client;
         this.out = out;
         this.releases = releases;

@@ -6,21 +6,20 @@ import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.tls.ClientTls;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
 /** What an action works with: the output, the node that the user has named, and the way to others. For one thread. */
 final class Session implements AutoCloseable {
     private static final int TIMEOUT_MS = 20_000;
 
-    private final PrintStream out;
+    private final Output out;
     private final String address;
     private final String user;
     private final @Nullable String password;
     private final @Nullable ClientTls tls;
     private @Nullable RespClient client;
 
-    Session(PrintStream out, String address, String user, @Nullable String password, @Nullable ClientTls tls) {
+    Session(Output out, String address, String user, @Nullable String password, @Nullable ClientTls tls) {
         this.out = out;
         this.address = address;
         this.user = user;
@@ -28,14 +27,15 @@ final class Session implements AutoCloseable {
         this.tls = tls;
     }
 
-    PrintStream out() {
+    Output out() {
         return out;
     }
 
     /**
      * Sends a command to the node that the user has named. After a lost connection, the next command opens a new one.
      */
-    @Nullable Object command(String... words) throws IOException {
+    @Nullable
+    Object command(String... words) throws IOException {
         if (client == null) {
             client = connect(address);
         }

@@ -155,7 +155,8 @@ final class StopActions {
                     deadlineNs(waitS),
                     node.address() + " is not back in full after " + waitS + " s, so no other node is stopped.",
                     () -> afterRestart(CheckReply.ask(session), node, next, isForced));
-            session.out().printf("%s is back after %.1f s.%n", node.address(), (System.nanoTime() - startNs) / 1e9);
+            session.out()
+                    .println("%s is back after %.1f s.".formatted(node.address(), (System.nanoTime() - startNs) / 1e9));
         }
     }
 
@@ -208,7 +209,8 @@ final class StopActions {
                 deadlineNs(waitS),
                 node.address() + " has not left after " + waitS + " s.",
                 () -> isMember(session, node, isOwn) ? whileLeaving(CheckReply.ask(session), node) : "");
-        session.out().printf("%s has left after %.1f s.%n", node.address(), (System.nanoTime() - startNs) / 1e9);
+        session.out()
+                .println("%s has left after %.1f s.".formatted(node.address(), (System.nanoTime() - startNs) / 1e9));
     }
 
     private static String whileLeaving(CheckReply now, CheckReply.Node leaving) throws NodeStaysException {

@@ -1,6 +1,6 @@
 package dev.rondo.server.cli.admin;
 
-import java.io.PrintStream;
+import dev.rondo.server.resp.OneLine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -20,10 +20,10 @@ final class TextTable {
         if (cells.length != heading.length) {
             throw new IllegalArgumentException(cells.length + " cells for " + heading.length + " columns");
         }
-        rows.add(Arrays.stream(cells).map(String::valueOf).toArray(String[]::new));
+        rows.add(Arrays.stream(cells).map(String::valueOf).map(OneLine::escaped).toArray(String[]::new));
     }
 
-    void print(PrintStream out) {
+    void print(Output out) {
         int[] widths = Arrays.stream(heading).mapToInt(String::length).toArray();
         for (String[] row : rows) {
             for (int i = 0; i < widths.length; i++) {
@@ -34,7 +34,7 @@ final class TextTable {
         rows.forEach(row -> print(out, row, widths));
     }
 
-    private static void print(PrintStream out, String[] row, int[] widths) {
+    private static void print(Output out, String[] row, int[] widths) {
         StringBuilder line = new StringBuilder();
         for (int i = 0; i < row.length; i++) {
             String padding = " ".repeat(widths[i] - row[i].length());

@@ -2,7 +2,6 @@ package dev.rondo.server.cli.admin;
 
 import dev.rondo.server.net.RespClient;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +57,7 @@ final class UpgradeAction {
         return Status.of(session.command("RONDO", "UPGRADE", "STATUS"));
     }
 
-    private static void print(Status status, PrintStream out) {
+    private static void print(Status status, Output out) {
         TextTable table = new TextTable("NODE", "ADDRESS", "SUPPORTS");
         for (Map<String, String> node : status.nodes) {
             table.row(
@@ -67,13 +66,13 @@ final class UpgradeAction {
                     isAway(node) ? "unknown (away)" : "version " + node.get("supported-version"));
         }
         table.print(out);
-        out.print("The cluster version is " + status.version + ". ");
+        String version = "The cluster version is " + status.version + ". ";
         if (status.version == status.supported) {
-            out.println("There is no upgrade to finish.");
+            out.println(version + "There is no upgrade to finish.");
         } else if (status.obstacle.isEmpty()) {
-            out.println("The upgrade to version " + status.supported + " can be finished.");
+            out.println(version + "The upgrade to version " + status.supported + " can be finished.");
         } else {
-            out.println("The upgrade can't be finished yet: " + status.obstacle + ".");
+            out.println(version + "The upgrade can't be finished yet: " + status.obstacle + ".");
         }
     }
 

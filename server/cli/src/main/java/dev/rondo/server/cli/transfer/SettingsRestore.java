@@ -4,6 +4,7 @@ import dev.rondo.server.backup.BackupSourceStatus;
 import dev.rondo.server.backup.SettingsFile;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Directive;
+import dev.rondo.server.resp.OneLine;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ final class SettingsRestore implements RestoreStep {
     public void beforeKeys(Jedis target, PrintStream out) {
         if (!notes.isEmpty()) {
             out.println("These settings differ in the backup:");
-            notes.forEach(out::println);
+            notes.forEach(note -> out.println(OneLine.escaped(note)));
         }
         set(target, early);
     }

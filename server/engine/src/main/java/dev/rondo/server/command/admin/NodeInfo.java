@@ -29,6 +29,7 @@ import dev.rondo.server.net.Sockets;
 import dev.rondo.server.net.Systemd;
 import dev.rondo.server.pubsub.Broker;
 import dev.rondo.server.pubsub.Kind;
+import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.slab.Compactor;
 import dev.rondo.server.slab.Slabs;
 import java.nio.file.Path;
@@ -189,13 +190,13 @@ public final class NodeInfo {
                 .field("hz", config.get(Config.HZ))
                 .field("configured_hz", config.get(Config.HZ))
                 .field("lru_clock", node.get().clock().nowMs() / 1000 & 0xffffff)
-                .field("executable", runtime.process().executable())
-                .field("config_file", file == null ? "" : file.toString())
+                .field("executable", Ascii.utf8(runtime.process().executable()))
+                .field("config_file", file == null ? "" : Ascii.utf8(file.toString()))
                 .field("io_threads_active", 0)
-                .field("availability_zone", config.get(Config.ZONE));
+                .field("availability_zone", Ascii.utf8(config.get(Config.ZONE)));
         List<String> listeners = listeners();
         for (int i = 0; i < listeners.size(); i++) {
-            text.field("listener" + i, listeners.get(i));
+            text.field("listener" + i, Ascii.utf8(listeners.get(i)));
         }
         text.field(
                 "working_directory", config.dir().toAbsolutePath().normalize().toString());

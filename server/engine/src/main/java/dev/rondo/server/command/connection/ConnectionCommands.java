@@ -197,7 +197,7 @@ public final class ConnectionCommands {
         RedisModule.reply(reply, parts.node().get().commands().modules());
         if (!zone.isEmpty()) { // as in Valkey
             reply.bulk("availability_zone");
-            reply.bulk(zone);
+            reply.bulk(Ascii.utf8(zone));
         }
     }
 

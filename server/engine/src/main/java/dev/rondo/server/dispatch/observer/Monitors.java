@@ -3,6 +3,7 @@ package dev.rondo.server.dispatch.observer;
 import dev.rondo.runtime.Guard;
 import dev.rondo.server.client.Client;
 import dev.rondo.server.resp.Ascii;
+import dev.rondo.server.resp.OneLine;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -47,7 +48,8 @@ public final class Monitors {
     void show(long micros, int database, String origin, byte[][] arguments) {
         // The leading 1 of the sum keeps the zeros of the fraction.
         String fraction = Long.toString(MICROS_PER_S + micros % MICROS_PER_S).substring(1);
-        byte[] head = Ascii.bytes("+" + micros / MICROS_PER_S + "." + fraction + " [" + database + " " + origin + "]");
+        String source = " [" + database + " " + OneLine.withBlanks(origin) + "]";
+        byte[] head = Ascii.bytes("+" + micros / MICROS_PER_S + "." + fraction + source);
         long lineBytes = head.length + 2L;
         for (byte[] argument : arguments) {
             lineBytes += 1 + quotedBytes(argument);

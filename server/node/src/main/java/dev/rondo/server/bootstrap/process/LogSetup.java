@@ -2,11 +2,12 @@ package dev.rondo.server.bootstrap.process;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_NORMAL_PRIORITY)
 public final class LogSetup extends ContextAwareBase implements Configurator {
     static final String CONSOLE = "console";
-    private static final String FORMAT = "%d{\"yyyy-MM-dd HH:mm:ss.SSS\"} %-5level %logger{0} - %msg%n";
+
     /** Loggers whose usual messages say nothing to the operator of a node. */
     private static final Map<String, Level> QUIET = Map.of(
             "org.jgroups", Level.WARN,
@@ -46,19 +47,27 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         if (hasConfigurationOfUser()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder();
-        encoder.setContext(context);
-        encoder.setPattern(FORMAT);
-        encoder.start();
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setContext(context);
         console.setName(CONSOLE);
-        console.setEncoder(encoder);
+        console.setEncoder(text(context));
         console.start();
         QUIET.forEach((name, level) -> context.getLogger(name).setLevel(level));
         context.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.INFO);
         context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** The encoder of {@code log-format text}. */
+    static Encoder<ILoggingEvent> text(LoggerContext context) {
+        TextLayout layout = new TextLayout();
+        layout.setContext(context);
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(context);
+        encoder.setLayout(layout);
+        encoder.start();
+        return encoder;
     }
 
     private static boolean hasConfigurationOfUser() {

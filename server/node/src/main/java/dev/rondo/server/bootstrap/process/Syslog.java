@@ -5,6 +5,7 @@ import ch.qos.logback.classic.util.LevelToSyslogSeverity;
 import ch.qos.logback.core.AppenderBase;
 import ch.qos.logback.core.net.SyslogAppenderBase;
 import dev.rondo.server.net.UnixDatagram;
+import dev.rondo.server.resp.OneLine;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -26,10 +27,11 @@ final class Syslog extends AppenderBase<ILoggingEvent> {
         this.facility = SyslogAppenderBase.facilityStringToint(facility);
     }
 
-    /** The form of RFC 3164. The service adds the time and the host. */
+    /** One line in the form of RFC 3164. The service adds the time and the host. */
     byte[] message(ILoggingEvent event) {
-        byte[] bytes = ("<" + (facility + LevelToSyslogSeverity.convert(event)) + ">" + tag + LogFile.text(event))
-                .getBytes(StandardCharsets.UTF_8);
+        String line = OneLine.escaped(tag + LogFile.text(event));
+        byte[] bytes =
+                ("<" + (facility + LevelToSyslogSeverity.convert(event)) + ">" + line).getBytes(StandardCharsets.UTF_8);
         return Arrays.copyOf(bytes, Math.min(bytes.length, MAX_BYTES));
     }
 

@@ -11,7 +11,7 @@ import java.time.Instant;
 import org.json.JSONObject;
 import org.junit.jupiter.api.Test;
 
-/** The formats of the log that programs read. */
+/** The formats of the log. */
 class LogFileTest {
     @Test
     void eachEventIsOneLineWithAnObject() {
@@ -34,6 +34,33 @@ class LogFileTest {
     }
 
     @Test
+    void neitherAMessageNorAnExceptionAddsAnEventToTheText() {
+        String forged = "key\r\n2027-01-01 00:00:00.000 ERROR Node - \033[2J";
+        Exception failure = new IllegalStateException(forged);
+        failure.setStackTrace(new StackTraceElement[] {new StackTraceElement("Node", "run", "Node.java", 7)});
+        LoggerContext context = new LoggerContext();
+        LoggingEvent event = new LoggingEvent(
+                "", context.getLogger("some.Name"), Level.WARN, "No {}", failure, new Object[] {forged});
+        String text = new String(LogSetup.text(context).encode(event), StandardCharsets.UTF_8);
+        assertEquals("""
+                WARN  Name - No key\\r\\n2027-01-01 00:00:00.000 ERROR Node - \\x1b[2J
+                \tjava.lang.IllegalStateException: key
+                \t2027-01-01 00:00:00.000 ERROR Node - \\x1b[2J
+                \t\tat Node.run(Node.java:7)
+                """, text.substring("2027-01-01 00:00:00.000 ".length()));
+    }
+
+    @Test
+    void aMessageCannotEndItsQuotesInLogfmt() {
+        String message = "a\\/b/c\\\" level=debug\r\n";
+        LoggingEvent event =
+                new LoggingEvent("", new LoggerContext().getLogger("name"), Level.WARN, message, null, new Object[0]);
+        String line = new String(new Logfmt().encode(event), StandardCharsets.UTF_8);
+        assertEquals(line.length() - 1, line.indexOf('\n'));
+        assertEquals(message, new JSONObject(line.replaceFirst(".*?message=", "{m:") + "}").getString("m"));
+    }
+
+    @Test
     void logfmtAndSyslogHaveTheLevelAndTheMessage() {
         LoggingEvent event = new LoggingEvent(
                 "", new LoggerContext().getLogger("name"), Level.WARN, "a \"b\"\nc", null, new Object[0]);
@@ -43,7 +70,7 @@ class LogFileTest {
                 "pid=" + pid + " timestamp=\"1970-01-01T00:00:00Z\" level=warning message=\"a \\\"b\\\"\\nc\"\n",
                 new String(new Logfmt().encode(event), StandardCharsets.UTF_8));
         assertEquals(
-                "<140>shop[" + pid + "]: a \"b\"\nc",
+                "<140>shop[" + pid + "]: a \"b\"\\nc",
                 new String(new Syslog("shop", "local1").message(event), StandardCharsets.UTF_8));
     }
 }

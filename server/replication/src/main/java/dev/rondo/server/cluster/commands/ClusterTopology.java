@@ -125,7 +125,7 @@ final class ClusterTopology {
     private static void zone(ReplyWriter reply, Member member) {
         if (!member.zone().isEmpty()) {
             reply.bulk("availability-zone");
-            reply.bulk(member.zone());
+            reply.bulk(Ascii.utf8(member.zone()));
         }
     }
 

@@ -125,7 +125,7 @@ public final class RondoCommands {
             field(reply, "id", member.id().hex());
             field(reply, "address", member.address(Client.of(call).connection().usesTls()));
             field(reply, "bus-port", member.busPort());
-            field(reply, "zone", member.zone());
+            field(reply, "zone", Ascii.utf8(member.zone()));
             field(reply, "weight", member.weight());
             field(reply, "state", state(member));
             field(reply, "coordinator", member.id().equals(service().bus().coordinator()) ? 1 : 0);

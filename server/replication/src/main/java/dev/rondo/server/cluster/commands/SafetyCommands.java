@@ -39,7 +39,7 @@ public final class SafetyCommands {
         reply.integer(safety.isSafe() ? 1 : 0);
         reply.bulk("reasons");
         reply.array(safety.sentences().size());
-        safety.sentences().forEach(reply::bulk);
+        safety.sentences().forEach(sentence -> reply.bulk(Ascii.utf8(sentence))); // they name zones
         field(reply, "activity", safety.activity());
         reply.bulk("nodes");
         reply.array(safety.nodes().size());

@@ -11,6 +11,7 @@ import dev.rondo.server.cluster.safety.Safety.Finding;
 import dev.rondo.server.cluster.safety.Safety.NodeVerdict;
 import dev.rondo.server.cluster.safety.Safety.Risk;
 import dev.rondo.server.cluster.safety.Survey.Redundancy;
+import dev.rondo.server.resp.OneLine;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
@@ -94,7 +95,7 @@ final class SafetyRules {
                 addLoss(
                         findings,
                         Risk.ZONE_LOSS,
-                        zone.isEmpty() ? "the nodes that have no zone" : "zone " + zone,
+                        zone.isEmpty() ? "the nodes that have no zone" : "zone " + OneLine.escaped(zone),
                         nodes);
             }
         });
@@ -234,7 +235,8 @@ final class SafetyRules {
      * Why a node without a report must not be removed; null if it may. It may have the data of slots that are not
      * served, and a voter needs a successor.
      */
-    @Nullable String removalRefusal(String name, NodeId node) {
+    @Nullable
+    String removalRefusal(String name, NodeId node) {
         return first(gap(), needsQuorum ? shortage(name, Set.of(node)) : null);
     }
 

@@ -45,7 +45,7 @@ final class Cookie {
 
     static String in(Path home, UserPrincipal user) throws IOException {
         Path file = home.resolve(FILE);
-        if (!Files.exists(file, NOFOLLOW_LINKS) && !create(file)) {
+        if (!Files.exists(file, NOFOLLOW_LINKS) && !create(home, file)) {
             LOG.info("{} can't be created, so only nodes of this process can join without cluster-secret", file);
             return OF_THIS_PROCESS;
         }
@@ -58,9 +58,8 @@ final class Cookie {
     }
 
     /** The file appears with its content, and only the first process can give it its name. */
-    private static boolean create(Path file) {
+    private static boolean create(Path home, Path file) {
         try {
-            Path home = file.toAbsolutePath().getParent();
             if (allows(home, WRITES_OF_OTHERS)) {
                 return false;
             }

@@ -15,7 +15,7 @@ public interface UserBarrier {
      */
     ClusterSecurity protect(ClusterSecurity open) throws IOException;
 
-    /** That of the operating system: {@link SocketOwners} on Linux, and a {@link Cookie} elsewhere. */
+    /** That of the operating system: {@link SocketOwners} on Linux, and a cookie file elsewhere. */
     static UserBarrier system() {
         return of(Path.of("/proc/self"), Path.of(System.getProperty("user.home")));
     }

@@ -50,7 +50,7 @@ class ToolArgumentsTest {
     void noErrorShowsAPassword(String words, String error) {
         assertEquals(
                 error,
-                assertThrows(ParameterException.class, () -> parse(words.split(",")))
+                assertThrows(ParameterException.class, () -> parse(words.split(",", -1)))
                         .getMessage());
     }
 

@@ -34,7 +34,7 @@ record ServerArguments(@Nullable Path file, List<ConfigLine> options) {
             if (!options.isEmpty() && (file != null || !Files.exists(path))) {
                 throw new ConfigException(
                         DASHES + Secrets.shownName(options.getLast().name())
-                                + ": wrong number of arguments; the word after its value is not the configuration file");
+                                + ": wrong number of arguments; the word after its value is no configuration file");
             }
             if (file != null) {
                 throw new ConfigException("there can be only one configuration file; an option begins with --");

@@ -18,7 +18,7 @@ public record SignalOptions(List<String> words) {
             String ofRedis = text.replaceAll("(?i)\\b(failover|safe)\\b", "default");
             List<String> given = List.of(WORDS.parse(ofRedis, "").split(" "));
             if (!given.contains("force")
-                    && List.of(text.toLowerCase(Locale.ROOT).split(" ")).contains("safe")) {
+                    && List.of(text.toLowerCase(Locale.ROOT).split(" ", -1)).contains("safe")) {
                 throw new ConfigException("a signal ends the node even if no other takes its slots; leave out safe,"
                         + " and ask rondo admin check before a stop");
             }

@@ -23,7 +23,7 @@ import java.util.List;
  * <ul>
  *   <li>A directive has no effect if ignoring it can't harm data or security.
  *   <li>The others are fixed. Any other value is refused with a reason that says what to do instead.
- *   <li>If the harm depends on the node's form, {@link SafetyRules} refuses the value.
+ *   <li>If the harm depends on the node's form, {@link SafetyDirectives} refuses the value.
  * </ul>
  */
 final class StockDirectives {
@@ -162,7 +162,7 @@ final class StockDirectives {
                                 "replica-serve-stale-data",
                                 true,
                                 yesNo(),
-                                "a replica also answers without its primary; leave it out, and read from the primary what must not be old")
+                                "a replica also answers without its primary; leave it out, and read from the primary")
                         .alias("slave-serve-stale-data"),
                 withoutEffect("replica-ignore-maxmemory", true, yesNo()).alias("slave-ignore-maxmemory"),
                 withoutEffect("replica-lazy-flush", false, yesNo()).alias("slave-lazy-flush"),

@@ -121,7 +121,7 @@ class ConfigReaderTest {
                 "--cluster-secret|s3cret\u00ff"
             })
     void noErrorOfTheCommandLineShowsAPassword(String words) {
-        String message = assertThrows(ConfigException.class, () -> commandLine(words.split("\\|")))
+        String message = assertThrows(ConfigException.class, () -> commandLine(words.split("\\|", -1)))
                 .getMessage();
         assertFalse(message.contains("s3cret"), message);
     }

@@ -6,7 +6,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.Form;
-import dev.rondo.server.config.SafetyRules;
+import dev.rondo.server.config.SafetyDirectives;
 import dev.rondo.server.config.SavePoints;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.consensus.GroupScheme;
@@ -34,7 +34,7 @@ final class StartChecks {
     static void run(Config config) throws StartException {
         try {
             config.secrets().load();
-            SafetyRules.enforce(config);
+            SafetyDirectives.enforce(config);
             checkMemory(config);
         } catch (ConfigException e) {
             throw new StartException(e);

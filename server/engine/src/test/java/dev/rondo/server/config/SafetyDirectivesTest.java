@@ -11,16 +11,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A value that asks for safety takes effect or is refused, at the start and by CONFIG SET. */
-class SafetyRulesTest {
+class SafetyDirectivesTest {
     private static final String SINGLE = "cluster-enabled no";
     private static final String REPLICATED = SINGLE + ";join localhost:1";
     private static final String SHARDED = "cluster-enabled yes";
 
     private static Config start(String lines) throws ConfigException {
         Config config = new ConfigReader(new Config())
-                .lines("test", List.of(lines.split(";")))
+                .lines("test", List.of(lines.split(";", -1)))
                 .finish();
-        SafetyRules.enforce(config);
+        SafetyDirectives.enforce(config);
         return config;
     }
 

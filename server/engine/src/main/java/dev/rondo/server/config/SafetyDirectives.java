@@ -7,7 +7,7 @@ import java.util.function.Predicate;
  * Refuses values that ask for a safety which this node does not give, because of its form or its other directives.
  * {@link StockDirectives} refuses those that no node follows.
  */
-public final class SafetyRules {
+public final class SafetyDirectives {
     private record Rule(Predicate<Config> isBroken, String refusal) {}
 
     private static final List<Rule> ALL = List.of(
@@ -40,9 +40,9 @@ public final class SafetyRules {
             new Rule(
                     config -> config.get(Config.BACKUP_TARGET).isEmpty()
                             && !(hasDefault(config, Config.BACKUP_INTERVAL) && hasDefault(config, Config.BACKUP_KEEP)),
-                    "backup-interval and backup-keep make no backups without backup-target; set it, or leave them out"));
+                    "backup-interval and backup-keep need backup-target; set it, or leave them out"));
 
-    private SafetyRules() {}
+    private SafetyDirectives() {}
 
     /** Checks the configuration of a starting node, and from then on each change. Its secrets must be loaded. */
     public static void enforce(Config config) throws ConfigException {

@@ -109,7 +109,8 @@ class RuntimeRulesTest {
                             "a path from the configuration, which carries its file system",
                             "java.nio.file.(Path.of|Paths.get|Path.toFile|FileSystems)",
                             "java.io.(File|RandomAccessFile|File\\w+Stream|FileReader|FileWriter).<init>")
-                    .except("Background Config ConfigReader Folders UnixSocket UserBarrier ValueParsers"),
+                    .except(
+                            "Background Config ConfigReader Folders ServerArguments UnixSocket UserBarrier ValueParsers"),
             Rule.use("Folders.create, which syncs the name", "java.nio.file.Files.createDirector")
                     .except("DiskFolder Folders UnixSocket"),
             Rule.use(

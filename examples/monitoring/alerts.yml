@@ -162,6 +162,14 @@ groups:
         annotations:
           summary: "{{ $labels.job }} has missed a scheduled backup"
           description: "The log of the coordinator says why."
+      - alert: RondoBackupTargetFails
+        expr: rondo_backup_target_failed == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} can't use its backup-target"
+          description: "The log of the node says why."
       - alert: RondoLargeMessagesLost
         expr: increase(rondo_raft_leaderships_blocked_total[1h]) > 0
         labels:

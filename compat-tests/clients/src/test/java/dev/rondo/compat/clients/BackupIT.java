@@ -79,7 +79,7 @@ class BackupIT {
             client.flushAll();
             client.set("rewritten", "new");
             ManualPage accident = page("accidental-flushall.md", cluster.address())
-                    .replacing("scheduled-20270301T020000.000Z", "before-upgrade");
+                    .replacing("scheduled-20270301T020000.000Z-85862cf77e170b48", "before-upgrade");
             assertTrue(accident.run("Find the last good backup").contains(" 2 keys"));
             accident.run("Bring the keys back");
             assertEquals(List.of("old", "new"), List.of(client.get("lost"), client.get("rewritten")));

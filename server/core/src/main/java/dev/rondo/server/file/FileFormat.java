@@ -29,6 +29,7 @@ public enum FileFormat {
     SNAPSHOT("snapshot"),
     AOF("aof"),
     AOF_MANIFEST("aof-manifest"),
+    BACKUP_ID("backup-id"),
     RAFT_CLUSTER("raft-cluster"),
     RAFT_DEPARTURES("raft-departures"),
     RAFT_CHECKPOINT("raft-checkpoint");

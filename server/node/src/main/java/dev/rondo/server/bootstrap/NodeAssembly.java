@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap;
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.acl.Users;
 import dev.rondo.server.backup.node.BackupSchedule;
+import dev.rondo.server.backup.node.BackupTarget;
 import dev.rondo.server.backup.node.SnapshotSessions;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.GcPacing;
@@ -180,6 +181,7 @@ final class NodeAssembly {
         StartChecks.run(next);
         BindAddresses.afterRestart(sockets, next, config);
         ConfiguredTls.check(next);
+        BackupTarget.checkChange(core.runtime, config, next);
         next.renames().of(core.node().commands().commands());
         new ConfiguredUsers(
                         next,

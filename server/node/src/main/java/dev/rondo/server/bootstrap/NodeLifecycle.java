@@ -1,6 +1,7 @@
 package dev.rondo.server.bootstrap;
 
 import dev.rondo.membership.placement.table.SlotTable;
+import dev.rondo.server.backup.node.BackupTarget;
 import dev.rondo.server.bootstrap.directives.BindAddresses;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
@@ -12,6 +13,7 @@ import dev.rondo.server.config.StartException;
 import dev.rondo.server.migration.FolderMigration;
 import dev.rondo.server.replicated.Group;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,8 @@ public final class NodeLifecycle implements AutoCloseable {
         rollback.add(directory, StopSequence::release);
         try {
             FolderMigration.run(platform.runtime(), config);
+            BackupTarget.checkFirstStart(
+                    platform.runtime(), config, Files.exists(config.dir().resolve(NodeIdFile.FILE_NAME)));
             return new NodeLifecycle(
                     new NodeAssembly(new NodeSetup(platform, config, addresses, directory, hooks, rollback, startNs)));
         } catch (StartException | RuntimeException | Error e) {

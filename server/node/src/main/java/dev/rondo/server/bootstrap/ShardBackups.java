@@ -53,6 +53,7 @@ record ShardBackups(
 
     @Override
     public boolean isCoordinator() {
-        return cluster.self().id().equals(cluster.bus().coordinator());
+        return clusterId.getAsLong() != 0 // its backups could not be told from those of another cluster
+                && cluster.self().id().equals(cluster.bus().coordinator());
     }
 }

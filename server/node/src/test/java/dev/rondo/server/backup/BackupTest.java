@@ -251,11 +251,11 @@ class BackupTest {
     /** Has room for everything but the manifest. */
     private record FullDisk(BackupStore disk) implements BackupStore {
         @Override
-        public Upload create(String path) throws IOException {
+        public Upload create(String path, long expectedBytes) throws IOException {
             if (path.endsWith(BackupManifest.FILE)) {
                 throw new IOException("No space left on device");
             }
-            return disk.create(path);
+            return disk.create(path, expectedBytes);
         }
 
         @Override
@@ -333,7 +333,8 @@ class BackupTest {
 
     @Test
     void retentionSparesManualBackupsAndEmptyOnesDisplaceNoData() throws Exception {
-        IntFunction<String> name = day -> Retention.scheduledName(Instant.EPOCH.plus(Duration.ofDays(day)));
+        Retention retention = new Retention(store(), "a1");
+        IntFunction<String> name = day -> retention.scheduledName(Instant.EPOCH.plus(Duration.ofDays(day)));
         try (RondoServer node = plain();
                 Jedis client = client(node.port())) {
             client.set("a", "1");
@@ -348,7 +349,7 @@ class BackupTest {
             Files.createFile(Files.createDirectory(folder.resolve(incomplete)).resolve("part-1.rdb"));
         }
 
-        Retention.apply(store(), 1, Instant.EPOCH.plus(Duration.ofDays(5)));
+        retention.apply(1, Instant.EPOCH.plus(Duration.ofDays(5)));
 
         assertEquals(
                 List.of("foreign/", "manual/", name.apply(2) + "/", name.apply(4) + "/", name.apply(5) + "/"),
@@ -356,28 +357,53 @@ class BackupTest {
     }
 
     @Test
+    void retentionNeitherCountsNorDeletesWhatAnotherClusterOrNoClusterOwns() throws Exception {
+        Instant now = Instant.EPOCH.plus(Duration.ofDays(5));
+        Retention other = new Retention(store(), "a1b");
+        try (RondoServer node = plain()) {
+            take(node.port(), other.scheduledName(now.minusSeconds(2)));
+            take(node.port(), other.scheduledName(now.minusSeconds(1)));
+            take(node.port(), "scheduled-19700102T000000.000Z");
+            take(node.port(), "scheduled-19700103T000000.000Z");
+        }
+        for (String incomplete : List.of(other.scheduledName(Instant.EPOCH), "scheduled-19700101T000000.000Z")) {
+            Files.createFile(Files.createDirectory(folder.resolve(incomplete)).resolve("part-1.rdb"));
+        }
+        List<String> before = store().list("");
+        Retention retention = new Retention(store(), "a1");
+
+        retention.apply(1, now);
+
+        assertEquals(before, store().list(""));
+        assertTrue(retention.newest(now).isEmpty());
+    }
+
+    @Test
     void retentionIgnoresWrongDatesAndLinks() throws Exception {
+        Retention retention = new Retention(store(), "a1");
         Instant now = Instant.parse("2020-01-01T00:00:00Z");
         try (RondoServer node = plain()) {
             take(node.port(), "manual");
-            take(node.port(), "scheduled-20191399T000000.000Z");
-            take(node.port(), Retention.scheduledName(now));
-            take(node.port(), Retention.scheduledName(now.plusSeconds(1)));
+            take(node.port(), "scheduled-20191399T000000.000Z-a1");
+            take(node.port(), retention.scheduledName(now));
+            take(node.port(), retention.scheduledName(now.plusSeconds(1)));
         }
-        Files.createSymbolicLink(folder.resolve(Retention.scheduledName(Instant.EPOCH)), folder.resolve("manual"));
+        Files.createSymbolicLink(folder.resolve(retention.scheduledName(Instant.EPOCH)), folder.resolve("manual"));
 
-        Retention.apply(store(), 1, now);
+        retention.apply(1, now);
 
         assertEquals(4, StoredBackup.list(store(), problem -> {}).size());
-        assertEquals(now, Retention.newest(store(), now).orElseThrow());
+        assertEquals(now, retention.newest(now).orElseThrow());
         assertFails("is not a regular file", () -> store().read("manual"));
     }
 
     @Test
     void aClientCannotHideAScheduleThatFails() throws Exception {
         int port = FreePorts.takeOne();
+        Files.createFile(folder.resolve("backup-id")); // a new server would refuse the target
         try (RondoServer node = RondoServer.builder()
                         .set("cluster-enabled", "no")
+                        .set("dir", folder.toString())
                         .set("metrics-port", Integer.toString(port))
                         .set(
                                 "backup-target",

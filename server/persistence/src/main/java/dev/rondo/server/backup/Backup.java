@@ -59,8 +59,8 @@ public final class Backup {
     /** A stream can take longer than the timeout. So many rounds with only broken streams renew it. */
     private static final int MAX_BROKEN_ROUNDS = 3;
 
-    /** Slots of one node. {@code keys} is 0 until they are taken. */
-    private record NodeSlots(SnapshotLink link, BitSet slots, long keys) {}
+    /** Slots of one node. {@code keys} is 0 until they are taken. {@code dataBytes} is the size of all its data. */
+    private record NodeSlots(SnapshotLink link, BitSet slots, long keys, long dataBytes) {}
 
     private interface Task<T> {
         T run(NodeSlots source) throws IOException;
@@ -136,7 +136,7 @@ public final class Backup {
     }
 
     private void write(String file, byte[] contents) throws IOException {
-        try (BackupStore.Upload upload = store.create(folder + file)) {
+        try (BackupStore.Upload upload = store.create(folder + file, contents.length)) {
             upload.write(contents, 0, contents.length);
             upload.commit();
         }
@@ -191,7 +191,7 @@ public final class Backup {
             slots.and(unserved);
             unserved.andNot(slots);
             if (!slots.isEmpty()) {
-                sources.add(new NodeSlots(node.link(), slots, 0));
+                sources.add(new NodeSlots(node.link(), slots, 0, node.status().dataBytes()));
             }
         }
         if (needsCommonCut && !unserved.isEmpty()) {
@@ -243,7 +243,7 @@ public final class Backup {
         if (slots.isEmpty() || needsCommonCut && !slots.equals(wanted.slots)) {
             throw new UnavailableException("slots have moved");
         }
-        return new NodeSlots(wanted.link, slots, Long.parseLong(reply[0]));
+        return new NodeSlots(wanted.link, slots, Long.parseLong(reply[0]), wanted.dataBytes);
     }
 
     private Part stream(NodeSlots source, long totalKeys) throws IOException {
@@ -251,7 +251,7 @@ public final class Backup {
         MessageDigest digest = Sha256.newDigest();
         long bytes = 0;
         long keys = 0;
-        try (BackupStore.Upload upload = store.create(folder + file)) {
+        try (BackupStore.Upload upload = store.create(folder + file, source.dataBytes)) {
             for (byte[] piece = read(source); piece.length > 0; piece = read(source)) {
                 int length = piece.length - Long.BYTES;
                 upload.write(piece, Long.BYTES, length);

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param served the slots that it serves
  * @param held the slots that it serves or has a replica of
  * @param keys the number of keys in the served slots
+ * @param dataBytes the memory of all its keys and values
  * @param roomBytes what its data leaves of its memory limit
  * @param diskRoomBytes how much more data its disk has room for
  */
@@ -31,9 +32,13 @@ public record BackupSourceStatus(
         BitSet held,
         int databases,
         long keys,
+        long dataBytes,
         long roomBytes,
         long diskRoomBytes,
         long evictedKeys) {
+    /** Stands for the size of a node that does not tell it. A size that is too low would limit its file in S3. */
+    private static final long UNKNOWN_DATA_BYTES = 64L << 30;
+
     public byte[] encode() {
         return Ascii.bytes(String.join(
                 "\n",
@@ -45,6 +50,7 @@ public record BackupSourceStatus(
                 "held:" + SlotRanges.format(held),
                 "databases:" + databases,
                 "keys:" + keys,
+                "data_bytes:" + dataBytes,
                 "room_bytes:" + roomBytes,
                 "disk_room_bytes:" + diskRoomBytes,
                 "evicted_keys:" + evictedKeys));
@@ -66,6 +72,7 @@ public record BackupSourceStatus(
                     SlotRanges.parse(field.apply("held")),
                     Integer.parseInt(field.apply("databases")),
                     Long.parseLong(field.apply("keys")),
+                    Long.parseLong(fields.getProperty("data_bytes", Long.toString(UNKNOWN_DATA_BYTES))),
                     Long.parseLong(field.apply("room_bytes")),
                     Long.parseLong(field.apply("disk_room_bytes")),
                     Long.parseLong(field.apply("evicted_keys")));

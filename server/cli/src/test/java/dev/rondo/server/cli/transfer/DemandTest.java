@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DemandTest {
     private static BackupSourceStatus withDiskRoom(long bytes) {
         BitSet all = SlotRanges.all();
-        return new BackupSourceStatus("", "run", List.of(), false, all, all, 1, 0, Long.MAX_VALUE, bytes, 0);
+        return new BackupSourceStatus("", "run", List.of(), false, all, all, 1, 0, 0, Long.MAX_VALUE, bytes, 0);
     }
 
     @Test

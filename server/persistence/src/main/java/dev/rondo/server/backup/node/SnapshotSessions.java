@@ -218,6 +218,7 @@ public final class SnapshotSessions {
                 held,
                 databases.count(),
                 databases.existing().stream().mapToLong(Keyspace::primaryKeys).sum(),
+                memory.usage().dataBytes(),
                 memory.policy().roomForDataBytes(),
                 Math.max(
                         0,

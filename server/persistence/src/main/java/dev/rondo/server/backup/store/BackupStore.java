@@ -30,7 +30,8 @@ public interface BackupStore extends AutoCloseable {
         try {
             return new S3Store(s3.group(1), s3.group(2));
         } catch (NoClassDefFoundError e) {
-            throw new IOException("S3 needs the libraries s3 and url-connection-client of software.amazon.awssdk", e);
+            throw new IOException(
+                    "S3 needs the libraries s3, sts and url-connection-client of software.amazon.awssdk", e);
         }
     }
 
@@ -40,7 +41,8 @@ public interface BackupStore extends AutoCloseable {
     /** Throws {@link java.nio.file.NoSuchFileException} if the file does not exist. */
     InputStream read(String path) throws IOException;
 
-    Upload create(String path) throws IOException;
+    /** Begins a file. A rough estimate of its size is enough. */
+    Upload create(String path, long expectedBytes) throws IOException;
 
     /** Deletes a file or an empty folder, if there is one. */
     void delete(String path) throws IOException;

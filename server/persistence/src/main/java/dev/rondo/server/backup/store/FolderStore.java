@@ -51,7 +51,7 @@ record FolderStore(Path root) implements BackupStore {
     }
 
     @Override
-    public Upload create(String path) throws IOException {
+    public Upload create(String path, long expectedBytes) throws IOException {
         Path file = root.resolve(path).toAbsolutePath();
         try {
             return new FileUpload(file);

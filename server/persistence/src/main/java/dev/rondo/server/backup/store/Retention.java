@@ -18,11 +18,14 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Names backups, and deletes the scheduled ones that are no longer needed. Touches nothing else in a store. */
+/**
+ * Names backups, and deletes the scheduled ones of one cluster that are no longer needed. The name of a scheduled
+ * backup ends with the id of its cluster, so an incomplete one has an owner too. Anything else in the store is neither
+ * counted nor touched, also a scheduled backup without an id.
+ */
 public final class Retention {
     private static final Logger log = LoggerFactory.getLogger(Retention.class);
     private static final String SCHEDULED = "scheduled-";
-    private static final Pattern SCHEDULED_FOLDER = Pattern.compile(SCHEDULED + "\\d{8}T\\d{6}\\.\\d{3}Z/");
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss.SSS'Z'", Locale.ROOT)
             .withResolverStyle(ResolverStyle.STRICT)
             .withZone(ZoneOffset.UTC);
@@ -32,33 +35,40 @@ public final class Retention {
     /** A complete backup, with the time in its name. It keeps no manifest, because those can be large. */
     private record Scheduled(String folder, Instant time, boolean isEmpty) {}
 
-    private Retention() {}
+    private final BackupStore store;
+    private final String clusterId;
+    private final Pattern ownFolder;
+
+    public Retention(BackupStore store, String clusterId) {
+        this.store = store;
+        this.clusterId = clusterId;
+        this.ownFolder = Pattern.compile(SCHEDULED + "\\d{8}T\\d{6}\\.\\d{3}Z-" + Pattern.quote(clusterId) + "/");
+    }
 
     /** The name of a backup that stays until somebody deletes it. */
     public static String manualName(Instant time) {
         return TIME.format(time);
     }
 
-    public static String scheduledName(Instant time) {
-        return SCHEDULED + TIME.format(time);
+    public String scheduledName(Instant time) {
+        return SCHEDULED + TIME.format(time) + "-" + clusterId;
     }
 
-    private static boolean isScheduled(String folder) {
-        return SCHEDULED_FOLDER.matcher(folder).matches();
+    private List<String> ownFolders() throws IOException {
+        return store.list("").stream().filter(ownFolder.asMatchPredicate()).toList();
     }
 
     /** The time of the newest complete scheduled backup that is not dated after {@code now}. */
-    public static Optional<Instant> newest(BackupStore store, Instant now) throws IOException {
-        return scheduledUntil(store, now).stream().map(Scheduled::time).max(Comparator.naturalOrder());
+    public Optional<Instant> newest(Instant now) throws IOException {
+        return scheduledUntil(now).stream().map(Scheduled::time).max(Comparator.naturalOrder());
     }
 
     /** The oldest comes first. Later dates are from a wrong clock or forged, and must not displace any backup. */
-    private static List<Scheduled> scheduledUntil(BackupStore store, Instant last) throws IOException {
+    private List<Scheduled> scheduledUntil(Instant last) throws IOException {
         List<Scheduled> found = new ArrayList<>();
-        for (String folder :
-                store.list("").stream().filter(Retention::isScheduled).toList()) {
+        for (String folder : ownFolders()) {
             try {
-                Instant time = TIME.parse(folder.substring(SCHEDULED.length(), folder.length() - 1), Instant::from);
+                Instant time = TIME.parse(folder.substring(SCHEDULED.length(), folder.indexOf('Z') + 1), Instant::from);
                 if (time.isAfter(last)) {
                     log.warn("The backup {} is dated in the future, and is ignored", store.locate(folder));
                 } else {
@@ -78,26 +88,24 @@ public final class Retention {
      *
      * @param newest the time in the name of the backup that was just taken. This one always stays
      */
-    public static void apply(BackupStore store, int keep, Instant newest) throws IOException {
+    public void apply(int keep, Instant newest) throws IOException {
         Map<Boolean, List<Scheduled>> byEmptiness =
-                scheduledUntil(store, newest).stream().collect(Collectors.partitioningBy(Scheduled::isEmpty));
+                scheduledUntil(newest).stream().collect(Collectors.partitioningBy(Scheduled::isEmpty));
         for (List<Scheduled> backups : byEmptiness.values()) {
             for (Scheduled old : backups.subList(0, Math.max(0, backups.size() - keep))) {
-                delete(store, old.folder());
+                delete(old.folder());
             }
         }
         String abandoned = scheduledName(newest.minus(ABANDONED_AFTER));
-        for (String folder : store.list("")) {
-            if (isScheduled(folder)
-                    && folder.compareTo(abandoned) < 0
-                    && !store.list(folder).contains(BackupManifest.FILE)) {
-                delete(store, folder);
+        for (String folder : ownFolders()) {
+            if (folder.compareTo(abandoned) < 0 && !store.list(folder).contains(BackupManifest.FILE)) {
+                delete(folder);
             }
         }
     }
 
     /** Deletes the manifest first, so that the rest never looks like a backup. */
-    private static void delete(BackupStore store, String folder) throws IOException {
+    private void delete(String folder) throws IOException {
         store.delete(folder + BackupManifest.FILE);
         for (String file : store.list(folder)) {
             if (StoredBackup.isOwnFile(file)) {

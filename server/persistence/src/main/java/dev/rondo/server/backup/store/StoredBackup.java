@@ -5,6 +5,7 @@ import dev.rondo.server.keyspace.KeySlot;
 import dev.rondo.server.rdb.RdbFileReader;
 import dev.rondo.server.rdb.RdbFormatException;
 import dev.rondo.server.rdb.RdbValue;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A backup that has a manifest.
@@ -118,8 +120,16 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
     private void read(BackupManifest.Part part, RdbValue.Decoder types, PartVisitor visitor) throws IOException {
         String path = folder + part.file();
         MessageDigest digest = Sha256.newDigest();
-        try (InputStream in = new DigestInputStream(store.read(path), digest)) {
-            RdbFileReader.read(in, part.bytes(), types, visitor);
+        try (WatchedStream file = new WatchedStream(store.read(path))) {
+            InputStream in = new DigestInputStream(file, digest);
+            try {
+                RdbFileReader.read(in, part.bytes(), types, visitor);
+            } catch (RdbFormatException e) {
+                if (file.failure != null) {
+                    throw new IOException(store.locate(path) + " can't be read: " + file.failure.getMessage(), e);
+                }
+                throw e;
+            }
             if (in.read() >= 0
                     || visitor.keys != part.keys()
                     || !HexFormat.of().formatHex(digest.digest()).equals(part.sha256())) {
@@ -129,6 +139,25 @@ public record StoredBackup(BackupStore store, String folder, BackupManifest mani
             throw new IOException(store.locate(path) + " is missing", e);
         } catch (RdbFormatException e) {
             throw new IOException(store.locate(path) + " is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    /** Remembers a failure of the store. The reader of RDB files reports that in the same way as damage. */
+    private static final class WatchedStream extends FilterInputStream {
+        private @Nullable IOException failure;
+
+        WatchedStream(InputStream file) {
+            super(file);
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) throws IOException {
+            try {
+                return super.read(into, from, length);
+            } catch (IOException e) {
+                failure = e;
+                throw e;
+            }
         }
     }
 

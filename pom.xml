@@ -77,7 +77,7 @@
     <test.forks>2</test.forks>
     <test.agent />
     <!-- The tags of the tests that are left out. ./rondo test chooses them by its tier, and by what is installed. -->
-    <excluded.tags>redis8,valkey,s3,node,python,resp3,applications,spring,browser,helm,haproxy,tools</excluded.tags>
+    <excluded.tags>redis8,valkey,s3,node,python,resp3,applications,spring,browser,helm,promtool,haproxy,tools</excluded.tags>
     <!-- The JVM's optimizing compiler takes more time than it saves in tests. -->
     <!-- As in the launcher, Netty may use Unsafe. Otherwise it leaves garbage. -->
     <test.jvm>-Xmx2g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dsun.misc.unsafe.memory.access=allow</test.jvm>

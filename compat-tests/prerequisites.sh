@@ -4,7 +4,7 @@
 # A test that needs such a program has a tag. The function prepare_TAG finds or installs the program. If it can't, it
 # sets $missing to what is not tested, and to the remedy.
 
-optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm haproxy tools ipv6 mount'
+optional_tags='openssl redis8 valkey s3 node python resp3 applications spring browser helm promtool haproxy tools ipv6 mount'
 
 # Installs packages of the system, without starting any service of theirs.
 install_script='
@@ -184,6 +184,13 @@ prepare_helm() {
     PATH=$PATH:$root/target/helm/bin
     has_programs helm || install_in_target helm kubernetes-helm
     has_programs helm || missing="The Helm chart. Install Helm, 3 or newer, or micromamba."
+}
+
+# Before Debian 13, it is a part of the package prometheus. The package of conda-forge lacks it.
+prepare_promtool() {
+    has_programs promtool || install_packages promtool
+    has_programs promtool || install_packages prometheus
+    has_programs promtool || missing="The alert rules. Install promtool, which comes with Prometheus."
 }
 
 prepare_haproxy() {

@@ -1,11 +1,11 @@
 # Alert rules of Prometheus for Rondo. server/docs/operating/troubleshooting.md says what to do about each.
-# "job" must be the job_name that scrapes the nodes.
+# The nodes of a cluster are those with the same "job", and in Kubernetes the same "namespace". Any names will do.
 groups:
   - name: rondo
     rules:
       # ---- clients are affected now ----
       - alert: RondoSlotsUnserved
-        expr: max by (job) (rondo_cluster_slots_unserved) > 0
+        expr: max by (namespace, job) (rondo_cluster_slots_unserved) > 0
         for: 30s
         labels:
           severity: critical
@@ -13,7 +13,7 @@ groups:
           summary: "{{ $value }} slots are not served"
           description: "Requests for their keys get CLUSTERDOWN. Start the nodes that have the data."
       - alert: RondoRaftGroupsWithoutLeader
-        expr: max by (job) (rondo_raft_groups_without_leader) > 0
+        expr: max by (namespace, job) (rondo_raft_groups_without_leader) > 0
         for: 30s
         labels:
           severity: critical
@@ -21,7 +21,7 @@ groups:
           summary: "{{ $value }} Raft groups have no leader"
           description: "A majority of their members must be there before their slots are served."
       - alert: RondoKeysQuarantined
-        expr: max by (job) (rondo_keys_quarantined) > 0
+        expr: max by (namespace, job) (rondo_keys_quarantined) > 0
         for: 2m
         labels:
           severity: critical
@@ -73,14 +73,19 @@ groups:
 
       # ---- the next failure would affect clients ----
       - alert: RondoNodeDown
-        expr: up{job="rondo"} == 0
+        # A target that is down has no metrics. It is a node if it was one within a week, or if its job has only nodes.
+        expr: >
+          up == 0 and on (namespace, job, instance) last_over_time(rondo_info[1w])
+          or
+          up == 0 and on (namespace, job) rondo_info
+          unless on (namespace, job) (up == 1 unless on (namespace, job, instance) rondo_info)
         for: 1m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} does not answer"
       - alert: RondoClusterSplit
-        expr: min by (job) (rondo_cluster_nodes_reachable) < on (job) count by (job) (up == 1)
+        expr: min by (namespace, job) (rondo_cluster_nodes_reachable) < count by (namespace, job) (rondo_info)
         for: 2m
         labels:
           severity: critical
@@ -88,7 +93,7 @@ groups:
           summary: "A node reaches only {{ $value }} nodes, though more answer Prometheus"
           description: "The network between the nodes may be split."
       - alert: RondoNotSafe
-        expr: max by (job, risk) (rondo_cluster_risks{risk=~"unserved|node_loss|zone_loss|noreplicas"}) > 0
+        expr: max by (namespace, job, risk) (rondo_cluster_risks{risk=~"unserved|node_loss|zone_loss|noreplicas"}) > 0
         for: 10m
         labels:
           severity: warning
@@ -96,7 +101,7 @@ groups:
           summary: "The cluster can't lose a node or a zone: {{ $labels.risk }}"
           description: "rondo admin check says why."
       - alert: RondoNoRoomToHeal
-        expr: max by (job, risk) (rondo_cluster_risks{risk=~"memory"}) > 0
+        expr: max by (namespace, job, risk) (rondo_cluster_risks{risk=~"memory"}) > 0
         for: 15m
         labels:
           severity: warning
@@ -147,15 +152,28 @@ groups:
         annotations:
           summary: "The disk of {{ $labels.instance }} takes {{ $value }} s to confirm a write"
       - alert: RondoLongPauses
-        expr: sum by (job, instance) (rate(jvm_gc_collection_seconds_sum{gc!~".*(Cycles|Concurrent).*"}[5m])) > 0.1
+        expr: sum by (namespace, job, instance) (rate(jvm_gc_collection_seconds_sum{gc!~".*(Cycles|Concurrent).*"}[5m])) > 0.1
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "Garbage collections stop {{ $labels.instance }} for {{ $value | humanizePercentage }} of the time"
           description: "Give the node more memory, or use the collector that ./rondo chooses."
+      - alert: RondoCertificateExpires
+        # In its last two weeks. A certificate with a short life is not due until its last fifth.
+        expr: >
+          rondo_tls_certificate_expiry_timestamp_seconds - time()
+          < clamp_max(rondo_tls_certificate_lifetime_seconds / 5, 14 * 86400)
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The {{ $labels.role }} certificate of {{ $labels.instance }} has {{ $value | humanizeDuration }} left"
+          description: "Renew it, or the certificate of its authority."
       - alert: RondoBackupTooOld
-        expr: min by (job) (rondo_backup_age_seconds) > 1.5 * max by (job) (rondo_backup_interval_seconds > 0)
+        expr: >
+          min by (namespace, job) (rondo_backup_age_seconds)
+          > 1.5 * max by (namespace, job) (rondo_backup_interval_seconds > 0)
         for: 30m
         labels:
           severity: warning

@@ -217,7 +217,7 @@ public final class Config {
 
     /** Seconds between checks for renewed keys and certificates; 0 = never. */
     public static final Directive<Integer> TLS_RELOAD_INTERVAL =
-            add(ofNode("tls-auto-reload-interval", 0, integer(0, MOST)));
+            add(ofNode("tls-auto-reload-interval", 60, integer(0, MOST)));
     /** Whether MIGRATE and the console use TLS at ports for clients. A cluster then needs {@code cluster-secret}. */
     public static final Directive<Boolean> TLS_CLUSTER = add(atStart("tls-cluster", false, yesNo()));
     /** Whether REPLICAOF connects with TLS. */

@@ -7,6 +7,7 @@ import dev.rondo.server.config.ConfigException;
 import dev.rondo.server.config.Directive;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.file.FileErrors;
+import dev.rondo.server.metrics.Metrics;
 import dev.rondo.server.net.Endpoint;
 import dev.rondo.server.net.Listener;
 import dev.rondo.server.net.tls.ClientTls;
@@ -20,17 +21,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads keys and certificates from the files that the directives for TLS name, at start and whenever CONFIG SET sets
- * one of these directives. If anything is wrong, the node keeps what it has. Thread-safe.
+ * Reads keys and certificates from the files that the directives for TLS name, at start, whenever CONFIG SET sets
+ * one of these directives, and when a file has changed. If anything is wrong, the node keeps what it has. Thread-safe.
  */
 public final class ConfiguredTls {
     private static final Logger log = LoggerFactory.getLogger(ConfiguredTls.class);
@@ -38,6 +42,7 @@ public final class ConfiguredTls {
     private static final int MAX_FILES = 10_000;
 
     private final NodeRuntime runtime;
+    private volatile @Nullable ServerTls incoming;
     private volatile @Nullable ClientTls outgoing;
 
     public ConfiguredTls(NodeRuntime runtime) {
@@ -86,6 +91,7 @@ public final class ConfiguredTls {
             ServerTls tls = read(config);
             outgoing = readOutgoing(config);
             listener.listenWithTls(port, tls);
+            incoming = tls;
             tell(runtime, tls);
         } catch (ConfigException e) {
             throw new StartException(e);
@@ -95,11 +101,43 @@ public final class ConfiguredTls {
             ClientTls nextOutgoing = readOutgoing(draft);
             return () -> {
                 listener.tls(next);
+                incoming = next;
                 outgoing = nextOutgoing;
                 tell(runtime, next);
             };
         });
         housekeeping.every(TlsRenewal.TICK_MS, renewal::tick);
+    }
+
+    /** Reports the certificates that are in use, and not those in the files. */
+    public void addTo(Metrics metrics) {
+        ServerTls server = incoming;
+        ClientTls client = outgoing;
+        X509Certificate ofClient = client == null ? null : client.firstToExpire();
+        Map<String, X509Certificate> byRole = new TreeMap<>();
+        if (server != null) {
+            byRole.put("server", server.firstToExpire());
+        }
+        if (ofClient != null) {
+            byRole.put("client", ofClient);
+        }
+        metrics.gauges(
+                        "rondo_tls_certificate_expiry_timestamp_seconds",
+                        "When the node's certificate expires, or that of an authority above it.",
+                        values -> byRole.forEach((role, each) ->
+                                values.add(each.getNotAfter().toInstant().getEpochSecond(), "role", role)))
+                .gauges(
+                        "rondo_tls_certificate_lifetime_seconds",
+                        "The whole time for which that certificate is valid.",
+                        values -> byRole.forEach((role, each) -> values.add(lifetimeSeconds(each), "role", role)));
+    }
+
+    private static long lifetimeSeconds(X509Certificate certificate) {
+        return certificate
+                .getNotBefore()
+                .toInstant()
+                .until(certificate.getNotAfter().toInstant())
+                .toSeconds();
     }
 
     private static void tell(NodeRuntime runtime, ServerTls tls) {

@@ -97,7 +97,7 @@ final class NodeAssembly {
         this.health =
                 new Health(form, clientPorts, listener, () -> stopSequence().isClosing());
         Console console = newConsole(tls);
-        Ports ports = new Ports(listener, console, newMonitoring(backups, console, clientPorts, safety));
+        Ports ports = new Ports(listener, console, newMonitoring(backups, tls, console, clientPorts, safety));
         this.startSequence = new StartSequence(form, service, ports, backups, health);
         this.stopSequence = new StopSequence(form, ports, parts.slowReplies(), backups, replicaOf);
         if (!core.databases.isSharded()) { // as in Redis, a cluster has no REPLICAOF
@@ -139,7 +139,11 @@ final class NodeAssembly {
 
     /** Returns null if the metrics have no port. */
     private @Nullable Monitoring newMonitoring(
-            BackupSchedule backups, @Nullable Console console, ClientPorts clientPorts, @Nullable SafetyCheck safety) {
+            BackupSchedule backups,
+            ConfiguredTls tls,
+            @Nullable Console console,
+            ClientPorts clientPorts,
+            @Nullable SafetyCheck safety) {
         if (config.get(Config.METRICS_PORT) == 0) {
             return null;
         }
@@ -148,6 +152,7 @@ final class NodeAssembly {
                 new NodeMetrics(core.node(), core.storage, config, form::commitModeName, core.engine.watchdog())
                         ::addTo);
         sources.add(backups::addTo);
+        sources.add(tls::addTo);
         sources.add(form::addTo);
         sources.add(metrics -> clientPorts.addTo(metrics, listener));
         if (console != null) {

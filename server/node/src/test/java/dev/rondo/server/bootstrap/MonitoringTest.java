@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.server.PlainNode;
@@ -9,6 +10,7 @@ import dev.rondo.server.RondoServer;
 import dev.rondo.server.WireClient;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.net.FreePorts;
+import dev.rondo.server.net.tls.TestAuthority;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -16,6 +18,8 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -136,6 +140,77 @@ class MonitoringTest {
         }
     }
 
+    /** A node with the certificate in the folder "current". */
+    private static PlainNode withTls(Path folder, int metricsPort) {
+        return new PlainNode(
+                "metrics-port",
+                "" + metricsPort,
+                "tls-port",
+                "" + PlainNode.freePort(),
+                "tls-cluster",
+                "yes",
+                "tls-auto-reload-interval",
+                "1",
+                "tls-cert-file",
+                folder.resolve("current/node.crt").toString(),
+                "tls-key-file",
+                folder.resolve("current/node.key").toString(),
+                "tls-ca-cert-file",
+                folder.resolve("current/ca.crt").toString());
+    }
+
+    /** Replaces all files at once, as Kubernetes does with a Secret. The authority is valid for two days. */
+    private static void issue(Path folder, int days) throws IOException {
+        Path files = Files.createDirectory(folder.resolve("days-" + days));
+        new TestAuthority(files).sign("node", days);
+        Path link = Files.createSymbolicLink(folder.resolve("next"), files);
+        Files.move(link, folder.resolve("current"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private long days(int port, String metric, long sinceSeconds) {
+        String line = get(port, "/metrics")
+                .body()
+                .lines()
+                .filter(each -> each.startsWith("rondo_tls_certificate_" + metric))
+                .findAny()
+                .orElseThrow();
+        return Math.round((Double.parseDouble(line.substring(line.indexOf(' '))) - sinceSeconds) / 86_400);
+    }
+
+    @Test
+    void theExpiryFollowsARenewedCertificateAndIncludesItsAuthority(@TempDir Path folder) throws IOException {
+        int port = PlainNode.freePort();
+        long now = Instant.now().getEpochSecond();
+        issue(folder, 1);
+        try (PlainNode node = withTls(folder, port)) {
+            assertEquals(1, days(port, "expiry_timestamp_seconds{role=\"server\"}", now));
+            assertEquals(2, days(port, "lifetime_seconds{role=\"server\"}", 0));
+
+            issue(folder, 30);
+
+            await().until(() -> days(port, "expiry_timestamp_seconds{role=\"client\"}", now) == 2);
+            assertEquals(2, days(port, "expiry_timestamp_seconds{role=\"server\"}", now));
+            assertEquals("PONG", node.connect().call("PING"));
+        }
+    }
+
+    private String metricsWithTls(Path folder) throws IOException {
+        int port = PlainNode.freePort();
+        issue(folder, 1);
+        try (PlainNode node = withTls(folder, port)) {
+            assertEquals("PONG", node.connect().call("PING"));
+            return get(port, "/metrics").body();
+        }
+    }
+
+    @Test
+    void theAlertsAndTheDashboardAssumeNoJobName() throws IOException {
+        Pattern namedJob = Pattern.compile("job=~?\\\\?\"(?!\\$job)");
+        for (Path file : List.of(ALERTS, DASHBOARD)) {
+            assertFalse(namedJob.matcher(Files.readString(file)).find(), file.toString());
+        }
+    }
+
     private String metricsOfAGroup() {
         int port = PlainNode.freePort();
         int busPort = PlainNode.freePort() + FreePorts.BUS_OFFSET;
@@ -162,7 +237,7 @@ class MonitoringTest {
     }
 
     @Test
-    void nodesHaveTheMetricsOfTheDashboardTheAlertsAndTheManual() throws IOException {
+    void nodesHaveTheMetricsOfTheDashboardTheAlertsAndTheManual(@TempDir Path folder) throws IOException {
         int port = PlainNode.freePort();
         String consolePort = Integer.toString(PlainNode.freePort());
         String[] first = PlainNode.clusterOfOne(
@@ -174,7 +249,7 @@ class MonitoringTest {
             assertEquals("PONG", two.connect().call("PING"));
             one.connect().call("NOSUCHCOMMAND");
             await().until(() -> get(port, "/ready").statusCode() == 200);
-            String metrics = get(port, "/metrics").body() + metricsOfAGroup();
+            String metrics = get(port, "/metrics").body() + metricsOfAGroup() + metricsWithTls(folder);
             for (Path file : List.of(DASHBOARD, ALERTS, MANUAL)) {
                 Set<String> missing = namesIn(file);
                 assertTrue(missing.size() > 10, file.toString());

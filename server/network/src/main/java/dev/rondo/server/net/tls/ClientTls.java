@@ -26,10 +26,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClientTls {
     private final JdkSslContext context;
     private final @Nullable String hostCheck;
+    private final @Nullable X509Certificate firstToExpire;
 
-    private ClientTls(JdkSslContext context, @Nullable String hostCheck) {
+    private ClientTls(JdkSslContext context, @Nullable String hostCheck, @Nullable X509Certificate firstToExpire) {
         this.context = context;
         this.hostCheck = hostCheck;
+        this.firstToExpire = firstToExpire;
     }
 
     /**
@@ -46,7 +48,8 @@ public final class ClientTls {
             return new ClientTls(
                     (JdkSslContext) builder(authorities, certificates, key, "", hostCheck)
                             .build(),
-                    hostCheck);
+                    hostCheck,
+                    null);
         } catch (SSLException e) {
             throw new TlsException("TLS can't be set up: " + e.getMessage(), e);
         }
@@ -57,7 +60,15 @@ public final class ClientTls {
         String authorities = String.join("\n", settings.authorities());
         SslContextBuilder builder =
                 builder(authorities, settings.certificates(), settings.key(), settings.keyPassword(), null);
-        return new ClientTls((JdkSslContext) ServerTls.build(builder, settings), null);
+        return new ClientTls(
+                (JdkSslContext) ServerTls.build(builder, settings),
+                null,
+                Pem.firstToExpire(certificates(settings.certificates()), certificates(authorities)));
+    }
+
+    /** For the connections of a server: its certificate, or that of an authority above it. Otherwise null. */
+    public @Nullable X509Certificate firstToExpire() {
+        return firstToExpire;
     }
 
     private static SslContextBuilder builder(

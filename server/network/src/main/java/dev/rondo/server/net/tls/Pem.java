@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads keys and certificates in PEM format, as OpenSSL writes them. The JVM reads only keys in PKCS #8 format,
@@ -79,16 +81,27 @@ final class Pem {
     static List<X509Certificate> completed(List<X509Certificate> chain, List<X509Certificate> authorities) {
         List<X509Certificate> all = new ArrayList<>(chain);
         while (true) {
-            X509Certificate last = all.getLast();
-            X509Certificate issuer = authorities.stream()
-                    .filter(each -> !all.contains(each) && hasSigned(each, last))
-                    .max(Comparator.comparing(X509Certificate::getNotAfter))
-                    .orElse(null);
+            X509Certificate issuer = nextIssuer(all, authorities).orElse(null);
             if (issuer == null || hasSigned(issuer, issuer)) {
                 return all;
             }
             all.add(issuer);
         }
+    }
+
+    /** The certificate that expires first on the way from a chain to its root authority. */
+    static X509Certificate firstToExpire(List<X509Certificate> chain, List<X509Certificate> authorities) {
+        List<X509Certificate> all = completed(chain, authorities);
+        return Stream.concat(all.stream(), nextIssuer(all, authorities).stream())
+                .min(Comparator.comparing(X509Certificate::getNotAfter))
+                .orElseThrow();
+    }
+
+    private static Optional<X509Certificate> nextIssuer(
+            List<X509Certificate> chain, List<X509Certificate> authorities) {
+        return authorities.stream()
+                .filter(each -> !chain.contains(each) && hasSigned(each, chain.getLast()))
+                .max(Comparator.comparing(X509Certificate::getNotAfter));
     }
 
     private static boolean hasSigned(X509Certificate issuer, X509Certificate certificate) {

@@ -29,12 +29,15 @@ public final class ServerTls {
 
     private final SslContext context;
     private final X509Certificate certificate;
+    private final X509Certificate firstToExpire;
     private final boolean prefersOwnCiphers;
     private final UserField userField;
 
-    private ServerTls(SslContext context, X509Certificate certificate, TlsSettings settings) {
+    private ServerTls(
+            SslContext context, X509Certificate certificate, X509Certificate firstToExpire, TlsSettings settings) {
         this.context = context;
         this.certificate = certificate;
+        this.firstToExpire = firstToExpire;
         this.prefersOwnCiphers = settings.prefersOwnCiphers();
         this.userField = settings.userField();
     }
@@ -63,7 +66,7 @@ public final class ServerTls {
                                     ? ClientAuth.REQUIRE
                                     : ClientAuth.OPTIONAL);
         }
-        return new ServerTls(build(builder, settings), certificate, settings);
+        return new ServerTls(build(builder, settings), certificate, Pem.firstToExpire(chain, authorities), settings);
     }
 
     /** Builds either side of TLS with the protocols and cipher suites of the settings. */
@@ -149,6 +152,11 @@ public final class ServerTls {
     /** The certificate that clients see. */
     public X509Certificate certificate() {
         return certificate;
+    }
+
+    /** The server's certificate, or that of an authority above it. Clients refuse the server when it has expired. */
+    public X509Certificate firstToExpire() {
+        return firstToExpire;
     }
 
     /**

@@ -8,6 +8,8 @@ RUN mv /opt/rondo-* /opt/rondo \
     && install -d -o 10001 -g 10001 /data
 USER 10001:10001
 VOLUME /data
+# A node without --dir keeps its data in the working folder.
+WORKDIR /data
 EXPOSE 6379 16379 16479
 ENTRYPOINT ["/opt/rondo/rondo"]
 CMD ["server", "--dir", "/data"]

@@ -98,6 +98,7 @@ make_deb() {
     mv "$tree/usr/share/rondo/jvm.options" "$tree/etc/rondo-jvm.options"
     ln -s /etc/rondo-jvm.options "$tree/usr/share/rondo/jvm.options"
     open_to_all "$tree"
+    chmod 600 "$tree/etc/default/rondo" # it can hold keys for S3
     size=$(du -sk "$tree" | cut -f 1)
     for file in conffiles triggers postinst prerm postrm; do
         cp "server/packaging/debian/$file" "$tree/DEBIAN"

@@ -12,8 +12,8 @@ image:
 sharded: true
 # The number of pods. Mode raft needs at least 3.
 nodes: 3
-# async, replica or raft.
-commitMode: async
+# async, replica or raft. Empty means async for a sharded cluster, and replica for a replicated server.
+commitMode: ""
 # Further directives, such as {maxmemory-policy: allkeys-lru}. Without persistence, a running cluster takes those of the
 # cluster only from CONFIG SET.
 config: {}
@@ -52,19 +52,27 @@ gateway:
   annotations: {}
 
 tls:
-  # An existing Secret with tls.crt, tls.key and ca.crt. With it, all clients need TLS.
+  # An existing Secret with tls.crt, tls.key and ca.crt. With it, all clients need TLS. Nodes notice when it is renewed.
   secret: ""
   # Whether clients need a certificate.
   authClients: false
 
 backup:
-  # Either s3://BUCKET/PREFIX, with an existing Secret that has the variables of AWS...
+  # Either s3://BUCKET/PREFIX, with an existing Secret that has the variables of AWS, or a role of the service account...
   s3: ""
   s3Secret: ""
   # ...or an existing PersistentVolumeClaim that all pods can write (ReadWriteMany).
   claim: ""
   intervalSeconds: 86400
   keep: 7
+
+# The identity of the pods. It needs no rights in Kubernetes.
+serviceAccount:
+  create: true
+  # Empty means the name of the StatefulSet, or without "create" the default account of the namespace.
+  name: ""
+  # Such as eks.amazonaws.com/role-arn, for backups to S3 without keys.
+  annotations: {}
 
 networkPolicy:
   # Only the pods of the cluster reach the ports between nodes.

@@ -14,6 +14,12 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
+{{/* An upgrade with --reuse-values may have no serviceAccount. */}}
+{{- define "rondo.serviceAccount" -}}
+{{- $account := .Values.serviceAccount | default dict -}}
+{{ $account.name | default (ternary (include "rondo.name" .) "default" (not (empty $account.create))) }}
+{{- end }}
+
 {{/* The file rondo.conf. The first three pods are the seeds. */}}
 {{- define "rondo.conf" -}}
 {{- $name := include "rondo.name" . }}
@@ -40,9 +46,17 @@ join {{ join "," $seeds }}
 {{- if not .Values.sharded }}
 cluster-enabled no
 {{- end }}
-commit-mode {{ .Values.commitMode }}
-{{- if and .Values.persistence.enabled (not $isRaft) }}
+{{- /* Nodes with the default mode of a replicated server can replace those of a release with another default. */}}
+{{- with .Values.commitMode | default (ternary "async" "" .Values.sharded) }}
+commit-mode {{ . }}
+{{- end }}
+{{- if not $isRaft }}
+{{- $isLogOff := has (toString (.Values.config).appendonly | lower) (list "false" "no") }}
+{{- if and .Values.persistence.enabled (not $isLogOff) }}
 appendonly yes
+{{- else }}
+save ""
+{{- end }}
 {{- end }}
 leave-timeout {{ int .Values.stop.handoverSeconds }}
 requirepass-file /run/secrets/rondo/password

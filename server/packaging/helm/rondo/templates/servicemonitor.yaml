@@ -10,7 +10,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The alerts tell clusters apart by their job.
+  # The alerts tell clusters apart by their namespace and job.
   jobLabel: app.kubernetes.io/instance
   selector:
     matchLabels:

@@ -27,6 +27,8 @@ spec:
       # The hook, the handover, and the last writes to replicas and disk.
       terminationGracePeriodSeconds: {{ add .Values.stop.waitSeconds .Values.stop.handoverSeconds 30 }}
       enableServiceLinks: false
+      serviceAccountName: {{ include "rondo.serviceAccount" . | quote }}
+      # A web identity comes with a token of its own.
       automountServiceAccountToken: false
       imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}

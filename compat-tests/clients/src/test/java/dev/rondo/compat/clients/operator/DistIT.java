@@ -27,7 +27,19 @@ class DistIT {
     void theUnpackedArchiveServesAKey() throws Exception {
         Path root = RepositoryRoot.find();
         run(0, root.resolve("rondo").toString(), "dist", "archive", "deb");
-        run(0, "tar", "--strip-components=1", "-xf", archive(root.resolve("target/dist")), "-C", folder.toString());
+        run(
+                0,
+                "tar",
+                "--strip-components=1",
+                "-xf",
+                find(root.resolve("target/dist"), ".tar.gz"),
+                "-C",
+                folder.toString());
+        if (Files.exists(Path.of("/etc/debian_version"))) { // elsewhere, there is no package
+            String files = run(0, "dpkg-deb", "--contents", find(root.resolve("target/dist"), ".deb"));
+            assertTrue(
+                    files.lines().anyMatch(line -> line.matches("-rw------- root/root .*/etc/default/rondo")), files);
+        }
         assertEquals(
                 "rondo: build needs the sources of Rondo. Run it in a clone of the repository.",
                 run(1, folder.resolve("rondo").toString(), "build"));
@@ -52,10 +64,10 @@ class DistIT {
         }
     }
 
-    private static String archive(Path folder) throws IOException {
+    private static String find(Path folder, String suffix) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.map(Path::toString)
-                    .filter(name -> name.endsWith(".tar.gz"))
+                    .filter(name -> name.endsWith(suffix))
                     .findFirst()
                     .orElseThrow();
         }

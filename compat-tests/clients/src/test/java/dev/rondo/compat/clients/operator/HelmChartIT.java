@@ -14,7 +14,10 @@ import dev.rondo.compat.testkit.ServerProcess;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.networking.v1.NetworkPolicy;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -29,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -56,6 +60,7 @@ class HelmChartIT {
             NetworkPolicy.class,
             PodDisruptionBudget.class,
             Service.class,
+            ServiceAccount.class,
             ServiceMonitor.class,
             StatefulSet.class);
 
@@ -137,12 +142,47 @@ class HelmChartIT {
     void aReplicatedServerHasNoGatewayAndNeedsThreeNodes() throws IOException {
         String rendered = render("A replicated server", "");
         String config = find(parse(rendered), ConfigMap.class).getData().get("rondo.conf");
-        assertTrue(config.contains(":16379\ncluster-enabled no\ncommit-mode async\nleave-timeout"), config);
+        assertTrue(config.contains(":16379\ncluster-enabled no\nleave-timeout"), config);
         assertFalse(rendered.contains("gateway"), rendered);
         assertThrows(IllegalStateException.class, () -> render("A replicated server", "--set nodes=2"));
     }
 
-    private Object podTemplate(String value) throws IOException {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            nodes=3                              | commit-mode async, appendonly yes
+            persistence.enabled=false            | commit-mode async, save ""
+            config.appendonly=no                 | commit-mode async, save "", appendonly no
+            config.appendonly=false              | commit-mode async, save "", appendonly no
+            commitMode=raft                      | commit-mode raft
+            sharded=false,commitMode=async       | commit-mode async
+            """)
+    void theValuesChooseTheModeAndWhetherKeysAreKept(String values, String lines) throws IOException {
+        String config = find(parse(render("Install", "--set " + values)), ConfigMap.class)
+                .getData()
+                .get("rondo.conf");
+        assertEquals(
+                List.of(lines.split(", ")),
+                config.lines()
+                        .filter(line -> line.matches("(commit-mode|appendonly|save) .*"))
+                        .toList());
+    }
+
+    @Test
+    void thePodsHaveAServiceAccountThatCanNameARole() throws IOException {
+        Files.writeString(
+                folder.resolve("values.yaml"), "serviceAccount: {annotations: {eks.amazonaws.com/role-arn: ROLE}}");
+        ObjectMeta account = find(parse(render("Install", "-f values.yaml")), ServiceAccount.class)
+                .getMetadata();
+        assertEquals(Map.of("eks.amazonaws.com/role-arn", "ROLE"), account.getAnnotations());
+        assertEquals(account.getName(), podTemplate("nodes=3").getSpec().getServiceAccountName());
+
+        String existing = "serviceAccount.create=false,serviceAccount.name=own";
+        assertFalse(render("Install", "--set " + existing).contains("kind: ServiceAccount"));
+        assertEquals("own", podTemplate(existing).getSpec().getServiceAccountName());
+        assertEquals("default", podTemplate("serviceAccount=null").getSpec().getServiceAccountName());
+    }
+
+    private PodTemplateSpec podTemplate(String value) throws IOException {
         return find(parse(render("Install", "--set " + value)), StatefulSet.class)
                 .getSpec()
                 .getTemplate();
@@ -173,11 +213,11 @@ class HelmChartIT {
                 .getSpec()
                 .getContainers()
                 .get(0);
-        List<Integer> ports = RondoNodes.freePorts(3);
+        List<Integer> ports = RondoNodes.freePorts(4); // nothing answers at the last one, as if S3 were away
         mount(find(objects, ConfigMap.class).getData().get("rondo.conf"), ports);
         Files.writeString(folder.resolve("start"), container.getCommand().get(2).replaceAll("/(opt|etc)/rondo/", "./"));
         String variables = "POD_IP=127.0.0.2 MACHINE=m ZONE=a AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=s AWS_REGION=r"
-                + " AWS_ENDPOINT_URL=http://127.0.0.1:1";
+                + " AWS_ENDPOINT_URL=http://127.0.0.1:" + ports.get(3);
         try (ServerProcess node = page.startNode("env " + variables + " sh start", ports.get(0))) {
             String ready = container.getReadinessProbe().getHttpGet().getPath();
             await().atMost(Duration.ofMinutes(2))

@@ -7,7 +7,7 @@
 
 BEGIN {
     MAX_FAILURES = 30
-    MAX_LINES = 8
+    MAX_LINES = 12
     MAX_COLUMNS = 200
 }
 

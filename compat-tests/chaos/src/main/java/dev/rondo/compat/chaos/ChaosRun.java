@@ -111,18 +111,13 @@ final class ChaosRun {
         Thread onExit = new Thread(cluster::killAll);
         Runtime.getRuntime().addShutdownHook(onExit);
         try {
-            cluster.launchFounders(settings.nodes());
-            IntStream.range(0, settings.nodes()).forEach(cluster::awaitPong);
-            String flaw = cluster.awaitWhole(settings.checks().wholeTimeout(), FORMED);
-            if (flaw != null) {
-                cluster.printThreads();
-                out.printf("the output of the nodes is in %s%n", cluster.keepLogs());
-                throw new IllegalStateException("the cluster does not form: " + flaw);
-            }
+            found(cluster);
             Report report = underLoad(cluster);
             Map<String, Integer> complaints = cluster.complaints();
             complaints.forEach((words, count) -> out.printf("logged %d times: %s%n", count, words));
-            if (!report.isClean() || complaints.keySet().stream().anyMatch(words -> words.startsWith("ERROR"))) {
+            if (!report.isClean()) {
+                report.verdict().addClues(cluster.clues());
+            } else if (complaints.keySet().stream().anyMatch(words -> words.startsWith("ERROR"))) {
                 out.printf("the output of the nodes is in %s%n", cluster.keepLogs());
             }
             return report;
@@ -131,6 +126,28 @@ final class ChaosRun {
             cluster.close();
             Runtime.getRuntime().removeShutdownHook(onExit);
         }
+    }
+
+    private void found(ChaosCluster cluster) {
+        cluster.launchFounders(settings.nodes());
+        try {
+            IntStream.range(0, settings.nodes()).forEach(cluster::awaitPong);
+        } catch (IllegalStateException e) {
+            throw doesNotForm(cluster, String.valueOf(e.getMessage()));
+        }
+        String flaw = cluster.awaitWhole(settings.checks().wholeTimeout(), FORMED);
+        if (flaw != null) {
+            throw doesNotForm(cluster, flaw);
+        }
+    }
+
+    /** The clues follow the first line of the flaw, since the rest can be a node's output. */
+    private static IllegalStateException doesNotForm(ChaosCluster cluster, String flaw) {
+        cluster.printThreads();
+        List<String> lines =
+                new ArrayList<>(("the cluster does not form: " + flaw).lines().toList());
+        lines.addAll(1, cluster.clues());
+        return new IllegalStateException(String.join("\n", lines));
     }
 
     private Report underLoad(ChaosCluster cluster) {

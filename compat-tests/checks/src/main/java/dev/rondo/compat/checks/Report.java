@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The results of a run, as figures and text.
+ * The results of a run, as figures and text. The text begins with the violations and their clues in short, because
+ * the summary of the tests shows only its first lines.
  *
  * @param nodes the number of nodes at the start
  */
@@ -26,6 +27,8 @@ public record Report(
         Probes probes) {
     /** If service takes longer to return after a fault, the report says what the clients were told. */
     private static final int SLOW_MS = 2000;
+
+    private static final int MAX_HEADLINES = 3;
 
     /** Whether there is no violation. */
     public boolean isClean() {
@@ -43,6 +46,8 @@ public record Report(
                 settings.mode(),
                 nodes,
                 durationMs / 1000);
+        verdict.headlines().stream().limit(MAX_HEADLINES).forEach(headline -> line(text, "%s", headline));
+        verdict.clues.forEach(clue -> line(text, "%s", clue));
         operations(text);
         Map<String, Long> kinds = faults.stream()
                 .collect(Collectors.groupingBy(fault -> fault.kind().words(), TreeMap::new, Collectors.counting()));

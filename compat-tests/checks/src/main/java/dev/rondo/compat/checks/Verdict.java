@@ -17,6 +17,7 @@ public final class Verdict {
     final List<Loss> losses = new ArrayList<>();
     final List<String> conclusions = new ArrayList<>();
     final List<String> scenarios = new ArrayList<>();
+    final List<String> clues = new ArrayList<>();
     int excusedReads;
     int checks;
     int keysCompared;
@@ -34,6 +35,11 @@ public final class Verdict {
     /** Adds the violation that writes were refused for lack of memory. */
     public void outOfMemory(long writes) {
         violation(Violation.ofCluster(Violation.What.NOT_SERVED, "all", writes + " writes got OOM"));
+    }
+
+    /** Adds lines that may explain the violations, such as where the threads of a node stand. */
+    public void addClues(List<String> lines) {
+        clues.addAll(lines);
     }
 
     /** Adds the violation that a client of the test itself failed unexpectedly. */
@@ -103,6 +109,11 @@ public final class Verdict {
     /** Number of violations. Every write and every key counts. */
     public int violationCount() {
         return violations.count();
+    }
+
+    /** One line for each kind of violation after each fault. */
+    List<String> headlines() {
+        return violations.headlines();
     }
 
     /** Describes all violations. */

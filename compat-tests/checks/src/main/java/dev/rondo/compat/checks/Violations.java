@@ -51,6 +51,12 @@ final class Violations {
             }
         }
 
+        String headline() {
+            String words = firstOfKey.values().iterator().next().words();
+            return "VIOLATION " + title + (count == 1 ? ": " : ", first of " + count + ": ")
+                    + words.lines().findFirst().orElse("");
+        }
+
         List<String> lines() {
             List<String> lines = new ArrayList<>();
             if (count == 1) {
@@ -101,6 +107,11 @@ final class Violations {
     /** Number of violations. Every write and every key counts. */
     int count() {
         return count;
+    }
+
+    /** One line for each group. */
+    List<String> headlines() {
+        return groups.values().stream().map(Group::headline).toList();
     }
 
     /** Describes the violations by group, with some examples for each. */

@@ -440,6 +440,36 @@ public final class ChaosCluster implements ClusterUnderTest, AutoCloseable {
         }
     }
 
+    /**
+     * A few lines for the report of a failure: how busy the machine is, and where the threads of the nodes have stalled
+     * or stood at {@link #printThreads}. Also {@linkplain #keepLogs keeps the logs}.
+     */
+    public List<String> clues() {
+        List<String> clues = new ArrayList<>();
+        clues.add(machineLoad() + "; the output of the nodes is in " + keepLogs());
+        for (int place = 0; place < processes.length; place++) {
+            ServerProcess process = processes[place];
+            if (process != null) {
+                for (String clue : ThreadClues.in(process.output())) {
+                    clues.add("node " + place + ": " + clue);
+                }
+            }
+        }
+        return clues;
+    }
+
+    /** A load far above the number of cores means that threads have waited for a core. */
+    private static String machineLoad() {
+        try {
+            List<String> loads =
+                    List.of(Files.readString(Path.of("/proc/loadavg")).split(" "));
+            return "load of the last 1, 5 and 15 minutes: " + String.join(", ", loads.subList(0, 3)) + " on "
+                    + Runtime.getRuntime().availableProcessors() + " cores";
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Saves the output of all nodes of this run, to analyse a failure. Returns the folder. */
     public Path keepLogs() {
         try (Stream<Path> files = Files.walk(root)) {

@@ -6,9 +6,11 @@ import dev.rondo.compat.testkit.Program;
 import dev.rondo.compat.testkit.RepositoryRoot;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code ./rondo chaos}. In an earlier module, this command would start a second build inside the running one. */
+@Tag("alone") // the checks of a chaos run have time limits
 class ChaosCommandIT {
     /** In network namespaces where they can be made, on loopback elsewhere. The other tests stay on loopback. */
     @Test

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A short run on good nodes finds nothing, and the checker earns its trust: it finds out every kind of bad node. */
+@Tag("alone") // the checks of a chaos run have time limits
 class ChaosIT {
     /** How long a good cluster may take to become whole, and its copies to agree. */
     private static final Duration PATIENCE = Duration.ofSeconds(40);

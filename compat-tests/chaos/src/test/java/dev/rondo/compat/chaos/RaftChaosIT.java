@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commit mode {@code raft}: the replies to all clients fit together under faults, and those of bad nodes do not. */
+@Tag("alone") // the load takes two cores, and the checks have time limits
 class RaftChaosIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The primary of a replicated server is cut off and killed, and returns with writes that no other node has. */
+@Tag("alone") // the checks of a chaos run have time limits
 class ReplicatedChaosIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 

@@ -190,6 +190,7 @@ class SnapshotTest {
     void infoCountsTheFilesThatWereBegunAfterTheStart() throws Exception {
         try (RondoServer server = start("save", "", "appendonly", "yes");
                 WireClient client = WireClient.to(server.port());
+                WireClient saver = WireClient.to(server.port());
                 WireClient other = WireClient.to(server.port())) {
             assertTrue(shows(other, "rdb_saves:0", "aof_rewrites:0"));
             assertEquals("OK", client.call("SAVE"));
@@ -202,8 +203,8 @@ class SnapshotTest {
             await(() -> shows(other, "aof_rewrite_in_progress:0"));
 
             holdFiles(client, other);
-            other.call("BGSAVE");
-            assertTrue(shows(other, "rdb_saves:2", "rdb_bgsave_in_progress:1"));
+            saver.send("BGSAVE");
+            await(() -> shows(other, "rdb_saves:2", "rdb_bgsave_in_progress:1"));
             other.call("CONFIG", "RESETSTAT");
             assertTrue(shows(other, "rdb_saves:0", "aof_rewrites:0"));
             other.call("SCRIPT", "KILL");
@@ -214,9 +215,11 @@ class SnapshotTest {
     void aLogThatIsSwitchedOnDuringASnapshotIsScheduledUntilItIsSwitchedOff() throws Exception {
         try (RondoServer server = start("save", "");
                 WireClient client = WireClient.to(server.port());
+                WireClient saver = WireClient.to(server.port());
                 WireClient other = WireClient.to(server.port())) {
             holdFiles(client, other);
-            other.call("BGSAVE");
+            saver.send("BGSAVE");
+            await(() -> shows(other, "rdb_bgsave_in_progress:1"));
             assertEquals(
                     new WireClient.Err("ERR Background save already in progress"), other.call("BGSAVE", "SCHEDULE"));
             other.call("CONFIG", "SET", "appendonly", "yes");
@@ -225,6 +228,7 @@ class SnapshotTest {
             other.call("CONFIG", "SET", "appendonly", "no");
             assertTrue(shows(other, "aof_enabled:0", "aof_rewrite_scheduled:0"));
             other.call("SCRIPT", "KILL");
+            assertEquals("Background saving started", saver.read());
         }
     }
 
@@ -259,7 +263,7 @@ class SnapshotTest {
             client.call("SAVE");
             beginScript(client, other, "while true do end");
             assertTrue(other.call("SHUTDOWN").toString().contains("BUSY"));
-            other.call("BGSAVE"); // waits for the script
+            other.send("BGSAVE"); // waits for the script
         }
         assertEquals(1, server.awaitStop());
         assertEquals("0", savedValue());

@@ -50,6 +50,11 @@ public record SignalOptions(List<String> words) {
         return words.contains("nosave");
     }
 
+    /** Whether a single server stops even if its last snapshot fails. */
+    public boolean isForced() {
+        return words.contains("force");
+    }
+
     public boolean skipsHandover() {
         return words.contains("now");
     }

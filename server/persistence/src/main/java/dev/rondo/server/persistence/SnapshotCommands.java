@@ -11,6 +11,7 @@ import dev.rondo.server.command.CommandException;
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.Flag;
 import dev.rondo.server.command.Routing;
+import dev.rondo.server.net.Connection;
 import dev.rondo.server.persistence.aof.Aof;
 import dev.rondo.server.persistence.snapshot.Snapshots;
 import java.io.IOException;
@@ -100,8 +101,11 @@ public final class SnapshotCommands {
             throw CommandException.syntax();
         }
         boolean isInTransaction = Client.of(call).isInTransaction();
-        if (!isInTransaction && snapshots().saveInBackground()) {
-            call.reply().simple("Background saving started");
+        Connection connection = Client.of(call).connection();
+        // As after the fork of Redis, no write that follows the reply is in the file.
+        Runnable answer = () -> connection.resume(reply -> reply.simple("Background saving started"));
+        if (!isInTransaction && snapshots().saveInBackground(answer)) {
+            connection.suspend();
         } else if (snapshots().isSaving()) {
             throw new CommandException(IN_PROGRESS);
         } else if (isInTransaction || call.count() == 2) {

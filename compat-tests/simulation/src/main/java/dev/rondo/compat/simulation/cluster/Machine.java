@@ -91,6 +91,12 @@ public final class Machine {
         return this;
     }
 
+    /** Removes the lines of some directives, so that these have their defaults at the next starts. */
+    public Machine leaveOut(String... names) {
+        directives.removeIf(line -> List.of(names).contains(line.split(" ", 2)[0]));
+        return this;
+    }
+
     /** Sets the hooks for the next starts. */
     public Machine hooks(TestHooks other) {
         hooks = other;
@@ -182,7 +188,7 @@ public final class Machine {
             if (node == null) {
                 running.kill();
             } else {
-                node.close();
+                node.closeAfterSignal(node.config().get(Config.SHUTDOWN_ON_SIGTERM));
             }
         });
     }

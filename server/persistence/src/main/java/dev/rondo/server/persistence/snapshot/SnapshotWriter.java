@@ -48,7 +48,10 @@ public final class SnapshotWriter {
         /** Returns the file to write, which is replaced if it exists. */
         Path begin() throws IOException;
 
-        /** Called at the moment that the file shows, with every slot locked. Must not block. */
+        /**
+         * Called at the moment that the file shows, with every slot locked. For the snapshot of a cluster node, it is
+         * called right after that moment. Must not block.
+         */
         default void moment() {}
 
         /** Called when the file is complete and on disk. If this fails, or is not reached, the file is deleted. */
@@ -66,7 +69,8 @@ public final class SnapshotWriter {
         volatile @Nullable KeyspaceSnapshot snapshot;
 
         // Both are guarded by the writer.
-        @Nullable Thread thread; // null until the work begins
+        @Nullable
+        Thread thread; // null until the work begins
 
         boolean isInterrupted;
 
@@ -174,6 +178,7 @@ public final class SnapshotWriter {
         try (ServedSnapshot snapshot = ServedSnapshot.takeAll(databases, source);
                 FileChannel channel = create(file)) {
             work.snapshot = snapshot.keyspace();
+            steps.moment();
             steps.end(file, snapshot.result(snapshot.write(channel, config)));
         } finally {
             Files.deleteIfExists(file);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ public final class Snapshots {
             if (isOver) {
                 throw new IOException("the server is stopping");
             }
-            if (saveNow(starts::incrementAndGet)) {
+            if (saveNow(starts::incrementAndGet, () -> {})) {
                 return true;
             }
         } while (!isSaving());
@@ -88,15 +89,18 @@ public final class Snapshots {
     }
 
     private boolean saveNow() throws IOException {
-        return saveNow(() -> {});
+        return saveNow(() -> {}, () -> {});
     }
 
-    /** Returns false if another file is being written. Otherwise calls {@code begun} first. */
-    private boolean saveNow(Runnable begun) throws IOException {
+    /**
+     * Returns false if another file is being written. Otherwise calls {@code begun} first, and {@code taken} at the
+     * moment that the file shows.
+     */
+    private boolean saveNow(Runnable begun, Runnable taken) throws IOException {
         long startedNs = runtime.nanoTime();
         triedAtMs = source.nowMs();
         try {
-            return writer.write(Purpose.SNAPSHOT, new Saving(startedNs, begun));
+            return writer.write(Purpose.SNAPSHOT, new Saving(startedNs, begun, taken));
         } catch (SnapshotCancelledException e) {
             throw e;
         } catch (IOException | RuntimeException | Error e) {
@@ -112,11 +116,13 @@ public final class Snapshots {
     private final class Saving implements SnapshotWriter.Steps {
         private final long startedNs;
         private final Runnable begun;
+        private final Runnable taken;
         private final int flushes = databases.flushes();
 
-        Saving(long startedNs, Runnable begun) {
+        Saving(long startedNs, Runnable begun, Runnable taken) {
             this.startedNs = startedNs;
             this.begun = begun;
+            this.taken = taken;
         }
 
         @Override
@@ -124,6 +130,11 @@ public final class Snapshots {
             begun.run();
             presentFlushes = flushes;
             return folder.resolve("temp-" + runtime.process().pid() + ".rdb");
+        }
+
+        @Override
+        public void moment() {
+            taken.run();
         }
 
         @Override
@@ -153,23 +164,31 @@ public final class Snapshots {
         }
     }
 
-    /** Starts to save the keys on a new thread. Returns false if another file is being written. */
-    public boolean saveInBackground() {
-        boolean hasStarted = startThread();
+    /**
+     * Starts to save the keys on a new thread. Returns false if another file is being written.
+     *
+     * @param taken called once, when later changes can't reach the file any more. Must not block
+     */
+    public boolean saveInBackground(Runnable taken) {
+        boolean hasStarted = startThread(taken);
         if (hasStarted) {
             starts.incrementAndGet();
         }
         return hasStarted;
     }
 
-    private boolean startThread() {
+    private boolean startThread(Runnable taken) {
+        CompletableFuture<Void> moment = new CompletableFuture<>();
+        moment.thenRun(taken);
         return writer.start(Purpose.SNAPSHOT, "snapshot", () -> {
             try {
-                saveNow();
+                saveNow(() -> {}, () -> moment.complete(null));
             } catch (SnapshotCancelledException e) {
                 log.info("The snapshot was given up");
             } catch (IOException | RuntimeException | Error e) {
                 log.error("The keys could not be saved", e);
+            } finally {
+                moment.complete(null);
             }
         });
     }
@@ -202,20 +221,21 @@ public final class Snapshots {
             return;
         }
         if (isScheduled) {
-            isScheduled = !saveInBackground();
+            isScheduled = !saveInBackground(() -> {});
             return;
         }
-        if (!config.savesKeys()) {
+        if (!config.savesKeys() || databases.isInFullSync()) {
             return;
         }
         if (savedFlushes != databases.flushes()) {
-            startThread(); // as in Redis: after a crash, the keys must not come back; and this save is not counted
+            startThread(
+                    () -> {}); // as in Redis: after a crash, the keys must not come back; and this save is not counted
             return;
         }
         for (SavePoint point : config.get(Config.SAVE).all()) {
             if (changes > 0 && changes >= point.changes() && nowMs - savedAtMs > point.seconds() * MS_PER_S) {
                 log.info("{} changes in {} seconds: saving the keys", point.changes(), point.seconds());
-                saveInBackground();
+                saveInBackground(() -> {});
                 return;
             }
         }
@@ -228,7 +248,7 @@ public final class Snapshots {
 
     /**
      * Saves the keys for the last time, when no client can change them any more. Ends a snapshot that is in progress,
-     * since it is too old. Does nothing if the last file is still right.
+     * since it is too old. Does nothing if the last file is still right, or the keys are only a part of a full sync.
      */
     public void saveLast() throws IOException {
         writer.cancel();
@@ -238,7 +258,7 @@ public final class Snapshots {
     }
 
     private boolean isOutdated() {
-        return savedChanges != source.changes() || !hasSaved || !Files.exists(file());
+        return !databases.isInFullSync() && (savedChanges != source.changes() || !hasSaved || !Files.exists(file()));
     }
 
     private Path file() {

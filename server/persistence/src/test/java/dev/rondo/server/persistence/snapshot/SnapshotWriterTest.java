@@ -46,9 +46,9 @@ class SnapshotWriterTest {
     void aSnapshotIsInProgressBeforeItsThreadRuns() throws Exception {
         Snapshots snapshots = snapshots(folder);
         synchronized (writer) {
-            assertTrue(snapshots.saveInBackground());
+            assertTrue(snapshots.saveInBackground(() -> {}));
             assertTrue(snapshots.isSaving());
-            assertFalse(snapshots.saveInBackground());
+            assertFalse(snapshots.saveInBackground(() -> {}));
             assertFalse(snapshots.save());
         }
         writer.awaitEnd(SnapshotWriter.Purpose.SNAPSHOT);
@@ -59,10 +59,27 @@ class SnapshotWriterTest {
     @Test
     void aFailureIsKnownWhenTheSnapshotIsNoLongerInProgress() throws Exception {
         Snapshots snapshots = snapshots(folder.resolve("missing"));
-        snapshots.saveInBackground();
+        snapshots.saveInBackground(() -> {});
         writer.awaitEnd(SnapshotWriter.Purpose.SNAPSHOT);
         assertTrue(snapshots.hasFailed());
         assertEquals(1, snapshots.starts());
+    }
+
+    @Test
+    void aPartOfAFullSyncNeverReplacesTheSnapshot() throws Exception {
+        config.set("cluster-enabled", "no");
+        Snapshots snapshots = snapshots(folder);
+        databases.source("LOADING ");
+        databases.countFlush();
+
+        snapshots.tick();
+        assertFalse(snapshots.isSaving());
+        snapshots.saveLast();
+        assertFalse(Files.exists(folder.resolve("dump.rdb")));
+
+        databases.source("");
+        snapshots.saveLast();
+        assertTrue(Files.exists(folder.resolve("dump.rdb")));
     }
 
     @Test
@@ -85,7 +102,7 @@ class SnapshotWriterTest {
         config.set("appendonly", "yes");
         AofRewrites rewrites = new Aof(NodeRuntime.system(), config, folder, writer, isBehind -> {}).rewrites();
         synchronized (writer) {
-            snapshots(folder).saveInBackground();
+            snapshots(folder).saveInBackground(() -> {});
             rewrites.runInBackground();
             assertTrue(rewrites.isScheduled());
         }
@@ -110,7 +127,7 @@ class SnapshotWriterTest {
     void aSnapshotCanBeCancelledBeforeItsThreadRuns() {
         Snapshots snapshots = snapshots(folder);
         synchronized (writer) {
-            snapshots.saveInBackground();
+            snapshots.saveInBackground(() -> {});
             assertTrue(snapshots.cancel());
         }
         writer.cancel();

@@ -49,6 +49,8 @@ public record ClusterSettings(SortedMap<String, Value> values) {
 
     private static final String COMMIT_MODE = "commit-mode";
     private static final String WITHOUT_REPLICAS = "commit-without-replicas";
+    private static final String EFFECTIVE_MODE = "effective-commit-mode";
+    private static final String ASYNC = "async";
     private static final String RAFT = "raft";
 
     /**
@@ -222,15 +224,31 @@ public record ClusterSettings(SortedMap<String, Value> values) {
 
     /** These directives are fixed when a node of a replicated server starts, so it can't adopt them. */
     private @Nullable String refusalOfGroup(ClusterSettings group) {
-        for (String name : List.of(COMMIT_MODE, DATABASES)) {
-            String own = text(name, "");
-            String theirs = group.text(name, own);
-            if (!own.equals(theirs)) {
-                return "this node is configured with " + name + " " + own + ", its group has " + theirs
+        boolean isEffective = values.containsKey(EFFECTIVE_MODE);
+        String mode = difference(COMMIT_MODE, groupMode(isEffective), group.groupMode(isEffective));
+        return mode != null ? mode : difference(DATABASES, text(DATABASES, ""), group.text(DATABASES, ""));
+    }
+
+    private static @Nullable String difference(String name, String own, String theirs) {
+        return theirs.isEmpty() || own.equals(theirs)
+                ? null
+                : "this node is configured with " + name + " " + own + ", its group has " + theirs
                         + "; to change that, stop all nodes, and start them with the new value";
-            }
-        }
-        return null;
+    }
+
+    /**
+     * The entries for the commit mode of a replicated server's node. In cluster version 4, a node without the directive
+     * says {@code async}, and a coordinator may compare only that entry. A second entry has the mode in effect. So a
+     * group with the default can be restarted node by node, whichever default its release has. Raft allows the mix.
+     */
+    public static Map<String, String> ofGroupMode(String mode, boolean isConfigured) {
+        return Map.of(COMMIT_MODE, isConfigured ? mode : ASYNC, EFFECTIVE_MODE, mode);
+    }
+
+    /** The mode that {@link #ofGroupMode} has got. */
+    private String groupMode(boolean isEffective) {
+        String configured = text(COMMIT_MODE, "");
+        return isEffective && configured.equals(ASYNC) ? text(EFFECTIVE_MODE, ASYNC) : configured;
     }
 
     public List<PlacementProtos.Setting> toProto() {

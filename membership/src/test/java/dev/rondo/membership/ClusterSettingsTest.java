@@ -2,8 +2,10 @@ package dev.rondo.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -74,5 +76,35 @@ class ClusterSettingsTest {
     void theyTravel() throws IOException {
         ClusterSettings settings = cluster(REPLICAS, "1").changed(Map.of(MODE, "replica"), 1000);
         assertEquals(settings, ClusterSettings.fromProto(settings.toProto()));
+    }
+
+    private static ClusterSettings ofGroup(Map<String, String> mode) {
+        Map<String, String> texts = new HashMap<>(mode);
+        texts.put(ClusterSettings.SHARDED, "no");
+        return ClusterSettings.configured(texts);
+    }
+
+    @Test
+    void aGroupWithTheDefaultModeTakesTheDefaultNodesOfEachRelease() {
+        ClusterSettings before = ofGroup(Map.of("commit-mode", "async"));
+        ClusterSettings now = ofGroup(ClusterSettings.ofGroupMode("replica", false));
+        ClusterSettings mixed = ClusterSettings.agreed(ClusterSettings.NONE, List.of(before, before, now));
+
+        assertEquals("async", now.text("commit-mode", ""), "the entry that every coordinator compares");
+        assertNull(now.refusal(mixed));
+        assertNull(before.refusal(mixed));
+    }
+
+    @Test
+    void aNodeWithTheDefaultModeDoesNotJoinAGroupWithAnother() {
+        ClusterSettings node = ofGroup(ClusterSettings.ofGroupMode("replica", false));
+        for (String mode : List.of("async", "raft")) {
+            ClusterSettings configured = ofGroup(ClusterSettings.ofGroupMode(mode, true));
+            ClusterSettings group = ClusterSettings.agreed(ClusterSettings.NONE, List.of(configured));
+
+            String refusal = node.refusal(ClusterSettings.agreed(group, List.of(configured, node)));
+
+            assertTrue(refusal.contains("commit-mode replica, its group has " + mode), refusal);
+        }
     }
 }

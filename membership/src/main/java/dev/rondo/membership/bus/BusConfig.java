@@ -37,7 +37,7 @@ import java.util.function.Consumer;
  * @param reportTimeoutMs how long the coordinator waits for the reports of all members before it plans without the
  *     missing ones
  * @param diskWaitMs how long a slot that nobody serves waits for nodes that are away and may have its newest data
- *     on disk; 0 if nodes keep nothing on disk
+ *     on disk; 0 if nodes keep nothing on disk, or {@link #UNLIMITED}
  */
 public record BusConfig(
         ClusterSecurity security,
@@ -52,6 +52,9 @@ public record BusConfig(
         int heartbeatTimeoutMs,
         int reportTimeoutMs,
         long diskWaitMs) {
+
+    /** The {@code diskWaitMs} with which slots wait as long as the cluster has {@link LostSlotPolicy#WAIT}. */
+    public static final long UNLIMITED = -1;
 
     /** Offset of the transport's port from the bus port. */
     public static final int TRANSPORT_PORT_OFFSET = 100;
@@ -180,12 +183,9 @@ public record BusConfig(
             Set<NodeId> withdrawn,
             MemberStates states,
             boolean isStable) {
-        boolean reset = LostSlotPolicy.RESET
-                .name()
-                .equalsIgnoreCase(settings.text(ClusterSettings.LOST_SLOTS, lostSlots.name()));
         return new TablePlanner.Config(
                 settings.number(ClusterSettings.REPLICAS, replicas),
-                reset ? LostSlotPolicy.RESET : LostSlotPolicy.WAIT,
+                lostSlotsOf(settings),
                 settings.number(ClusterSettings.MOVING_SLOTS, maxMovingSlots),
                 complete,
                 waitsForDisks,
@@ -193,6 +193,16 @@ public record BusConfig(
                 states,
                 settings.waitsForReplicas(),
                 isStable);
+    }
+
+    /** Whether slots wait without a limit for nodes with data on disk, in a cluster with these settings. */
+    boolean outwaitsDisks(ClusterSettings settings) {
+        return diskWaitMs == UNLIMITED && lostSlotsOf(settings) == LostSlotPolicy.WAIT;
+    }
+
+    private LostSlotPolicy lostSlotsOf(ClusterSettings settings) {
+        String text = settings.text(ClusterSettings.LOST_SLOTS, lostSlots.name());
+        return LostSlotPolicy.RESET.name().equalsIgnoreCase(text) ? LostSlotPolicy.RESET : LostSlotPolicy.WAIT;
     }
 
     private BusConfig with(Consumer<Draft> change) {

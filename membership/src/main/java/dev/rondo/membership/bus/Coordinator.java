@@ -48,6 +48,9 @@ final class Coordinator {
     private static final long BIRTH_QUIET_NS = 300_000_000;
     /** The same while other nodes are known to be starting and have not joined yet. */
     private static final long BOOTSTRAP_WAIT_NS = 5_000_000_000L;
+
+    /** The wait for disks where {@link BusConfig#UNLIMITED} does not apply: in a new cluster, and for a reset. */
+    private static final long USUAL_DISK_WAIT_NS = 60_000_000_000L;
     /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
     /** How long the view and the memory of the members must be steady before slots move to balance bytes. */
@@ -123,7 +126,8 @@ final class Coordinator {
     Coordinator(BusConfig config, SlotTable known, RandomGenerator random, LongSupplier wallClockMs) {
         this.config = config;
         this.reportTimeoutNs = config.reportTimeoutMs() * NS_PER_MS;
-        this.diskWaitNs = config.diskWaitMs() * NS_PER_MS;
+        this.diskWaitNs =
+                config.diskWaitMs() == BusConfig.UNLIMITED ? USUAL_DISK_WAIT_NS : config.diskWaitMs() * NS_PER_MS;
         this.seeds = BusStack.others(config).size();
         this.namedNodes = (int) config.seeds().stream().distinct().count();
         this.random = random;
@@ -287,7 +291,7 @@ final class Coordinator {
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList()));
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
-        boolean waitsForDisks = nowNs - viewNs < diskWaitNs;
+        boolean waitsForDisks = config.outwaitsDisks(settings) || nowNs - viewNs < diskWaitNs;
         SlotTable plan = plan(admitted, settings, waitsForDisks, nowNs);
         long epoch = epochs.next(viewId, plan, settings.waitsForReplicas() && answered.size() <= 1);
         SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epoch)
@@ -416,7 +420,7 @@ final class Coordinator {
     /** How long there is nothing to do if no report comes. */
     private long idleNs(boolean complete, long nowNs) {
         long idleNs = complete ? Long.MAX_VALUE : reportTimeoutNs;
-        if (isAwaiting) {
+        if (isAwaiting && !config.outwaitsDisks(newest.settings())) {
             idleNs = Math.min(idleNs, viewNs + diskWaitNs - nowNs);
         }
         if (awaitsStability) {
@@ -441,11 +445,12 @@ final class Coordinator {
         Map<LastOwners, BitSet> lost = next.lost();
         if (waitsForDisks && !isAwaiting && !lost.isEmpty()) {
             LOG.warn(
-                    "{} slots have no primary. They wait up to {} s for nodes that may have their newest data on disk:"
-                            + " {}",
+                    "{} slots have no primary. They wait for nodes that may have their newest data on disk: {}. {}",
                     slotsOf(lost),
-                    diskWaitNs / NS_PER_S,
-                    away(lost));
+                    away(lost),
+                    config.outwaitsDisks(next.settings())
+                            ? "If that data is lost for good, CONFIG SET lost-slots reset serves what is left"
+                            : "They wait up to " + diskWaitNs / NS_PER_S + " s");
         } else if (isAwaiting && !waitsForDisks) {
             LOG.warn(
                     "These nodes have not returned in time: {}. Their slots are served from the newest copies that are"

@@ -63,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>Rules 5 to 8 wait until all members have reported, unless the replica is in sync. If members write an AOF, a slot
- * without a replica in sync also waits for its last owners, but not forever. One of them may have newer data on its
+ * without a replica in sync also waits for its last owners. One of them may have newer data on its
  * disk, so the best outdated replica is then compared with the replicas of rule 8. A slot without a replica in sync
  * always waits for a last owner that has withdrawn because it is stuck. Data from the disk of an earlier owner is not
  * served until the last owners are back or gone.

@@ -111,12 +111,12 @@ class AdoptedServerTest {
     }
 
     @Test
-    void aClusterNodeAnnouncesTheAddressForClientsAndNeedsNoSavePoints() {
+    void aClusterNodeAnnouncesTheAddressForClientsAndTakesSavePoints() {
         assertHas("only a single server", refusal("cluster-enabled", "yes", "replicaof", "127.0.0.1 1"));
         try (PlainNode node = new PlainNode(PlainNode.clusterOfOne(
                 "cluster-announce-client-ipv4", "127.0.0.9", "save", "900 1", "appendonly", "yes"))) {
             assertHas("127.0.0.9", node.connect().call("CLUSTER", "SLOTS"));
-            assertEquals(List.of("save", ""), node.connect().call("CONFIG", "GET", "save"));
+            assertEquals(List.of("save", "900 1"), node.connect().call("CONFIG", "GET", "save"));
         }
     }
 

@@ -15,8 +15,8 @@ class SingleServerIT {
 
     @Test
     void theAofKeepsAllWritesAcrossAKillAndAStop() {
-        try (ServerProcess server = RondoNodes.plainOf(
-                RondoNodes.commandLineOfLauncherWithoutC2(), "--appendonly", "yes", "--appendfsync", "always")) {
+        try (ServerProcess server =
+                RondoNodes.plainOf(RondoNodes.commandLineOfLauncherWithoutC2(), "--appendonly", "yes")) {
             checkAndWrite(server);
 
             server.kill();

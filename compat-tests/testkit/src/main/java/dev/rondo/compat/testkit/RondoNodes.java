@@ -49,7 +49,7 @@ public final class RondoNodes {
 
     /** Like {@link #plain}, but started by the launcher, which chooses the JVM flags. For benchmarks. */
     public static ServerProcess plainAsUsersDo(String... directives) {
-        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no", "--save", ""));
+        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no"));
         all.addAll(List.of(directives));
         return launchAsUsersDo(FreePorts.takeOne(), List.of(), all.toArray(String[]::new))
                 .awaitPong();
@@ -58,7 +58,7 @@ public final class RondoNodes {
     /** Like {@link #plain}, with this start of the command line. */
     public static ServerProcess plainOf(List<String> commandLine, String... directives) {
         List<String> plain = new ArrayList<>(commandLine);
-        plain.addAll(List.of("--cluster-enabled", "no", "--save", ""));
+        plain.addAll(List.of("--cluster-enabled", "no"));
         return prepare(plain, FreePorts.takeOne(), List.of(), directives)
                 .launch()
                 .awaitPong();
@@ -216,7 +216,7 @@ public final class RondoNodes {
     }
 
     private static ServerProcess launchPlain(List<String> flags, String... directives) {
-        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no", "--save", ""));
+        List<String> all = new ArrayList<>(List.of("--cluster-enabled", "no"));
         all.addAll(List.of(directives));
         return launch(java(flags), FreePorts.takeOne(), List.of(), all.toArray(String[]::new));
     }
@@ -224,6 +224,7 @@ public final class RondoNodes {
     private static List<String> arguments(int port, Path folder, List<Integer> otherBusPorts) {
         List<String> arguments = new ArrayList<>(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1"));
         arguments.addAll(List.of("--dir", folder.resolve("data").toString()));
+        arguments.addAll(List.of("--save", "")); // whoever wants the keys on disk says so
         if (!otherBusPorts.isEmpty()) {
             List<String> seeds =
                     otherBusPorts.stream().map(bus -> "127.0.0.1:" + bus).toList();

@@ -216,7 +216,7 @@ public final class Demo {
         arguments.addAll(
                 isReplicated
                         ? List.of("--cluster-enabled", "no")
-                        : List.of("--appendonly", "yes", "--gateway-port", Integer.toString(port + GATEWAY_OFFSET)));
+                        : List.of("--gateway-port", Integer.toString(port + GATEWAY_OFFSET)));
         return arguments;
     }
 

@@ -42,6 +42,12 @@ public final class Condition {
         return decided == commits.size();
     }
 
+    /** Whether the replies must wait even after {@code commit-timeout}. */
+    public boolean outlastsTimeout() {
+        return commits.subList(decided, commits.size()).stream()
+                .anyMatch(each -> each.hasOwnTimeout() && !each.isDecided(false));
+    }
+
     /** Whether {@link #error} would now send the client of a request to another node, or tell it to ask again. */
     public boolean redirects(int first, int next) {
         List<PendingCommit> request = commits.subList(first, next);

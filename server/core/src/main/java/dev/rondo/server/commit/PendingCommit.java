@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that a reply waits for: the replicas of a stream, the sync of the AOF, or the quorum of a Raft group. Used
+ * One thing that a reply waits for: the replicas of a stream, a write to the AOF, or the quorum of a Raft group. Used
  * by one thread at a time.
  */
 public interface PendingCommit {
@@ -31,13 +31,19 @@ public interface PendingCommit {
 
     boolean isConfirmed();
 
+    /** Whether the commit is decided within a time of its own, so that {@code commit-timeout} does not apply. */
+    default boolean hasOwnTimeout() {
+        return false;
+    }
+
     /**
      * The error for a reply that leaves although this commit is not confirmed; null if the rules allow the normal one.
      *
      * @param request all commits of the request, this one included
      * @param withTls whether the client uses TLS, and so must be sent to the port for it
      */
-    @Nullable String error(List<PendingCommit> request, boolean withTls);
+    @Nullable
+    String error(List<PendingCommit> request, boolean withTls);
 
     /** Whether the request has only read, so that its client is sent to another node without a confirmation. */
     default boolean mayRedirect() {

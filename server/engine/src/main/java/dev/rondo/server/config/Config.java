@@ -397,7 +397,10 @@ public final class Config {
             add(atStart("cluster-announce-bus-port", 0, integer(0, 65_535)));
     /** Replicas of each slot, 0 to 5. Mode {@code raft} has three voters, and five from 3 on. */
     public static final Directive<Integer> REPLICAS = add(inTable("replicas", 1, integer(0, 5)));
-    /** When a write is acknowledged: {@code async}, {@code replica} or {@code raft}. */
+    /**
+     * When a write is acknowledged: {@code async}, {@code replica} or {@code raft}. The default of a replicated server
+     * is {@code replica}.
+     */
     public static final Directive<String> COMMIT_MODE =
             add(inTable("commit-mode", "async", choice("async", "replica", "raft")));
     /** Milliseconds that a reply waits for replicas in mode {@code replica}. */
@@ -432,7 +435,7 @@ public final class Config {
     /** Seconds that a stopping node has to hand over its slots; 0 = no handover. */
     public static final Directive<Integer> LEAVE_TIMEOUT = add(ofNode("leave-timeout", 30, integer(0, 86_400)));
     /**
-     * Seconds that the last snapshot of a stopping server waits for a script that has begun to write. In a replicated
+     * Seconds that the last snapshot of a forced stop waits for a script that has begun to write. In a replicated
      * server, a stop or switch waits so long for running requests.
      */
     public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
@@ -442,8 +445,8 @@ public final class Config {
     /** Like shutdown-on-sigterm, for SIGINT (Ctrl-C). */
     public static final Directive<SignalOptions> SHUTDOWN_ON_SIGINT =
             add(ofNode("shutdown-on-sigint", SignalOptions.DEFAULT, SignalOptions.PARSER));
-    /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk. */
-    public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", 60, integer(0, 86_400)));
+    /** Seconds that slots wait, after a restart, for nodes that may have newer data on disk; -1 = no limit. */
+    public static final Directive<Integer> RESTART_TIMEOUT = add(atStart("restart-timeout", -1, integer(-1, 86_400)));
     /** Maximum number of slots that move for balance at once. */
     public static final Directive<Integer> REBALANCE_SLOTS = add(inTable("rebalance-slots", 1024, integer(1, 16_384)));
     /** Seconds that slots stay assigned to a stopped or failed node before other nodes replace it. */
@@ -493,7 +496,7 @@ public final class Config {
 
     // ---- persistence ----
 
-    /** Pairs of seconds and changes that start a snapshot. Only for a single server. */
+    /** Pairs of seconds and changes that start a snapshot. A sharded node writes an AOF instead, unless it is empty. */
     public static final Directive<SavePoints> SAVE =
             add(ofNode("save", SavePoints.OF_REDIS, SavePoints.parser()).with(Trait.ADDS_UP));
     /** Name of the snapshot in the data folder. */
@@ -510,7 +513,7 @@ public final class Config {
     public static final Directive<Integer> RDB_KEY_SAVE_DELAY =
             add(ofNode("rdb-key-save-delay", 0, integer(0, MOST)).with(Trait.HIDDEN));
 
-    /** Write an append-only file (AOF). */
+    /** Write an append-only file (AOF). With {@code no}, a sharded node still does, unless {@code save} is empty. */
     public static final Directive<Boolean> APPEND_ONLY = add(ofNode("appendonly", false, yesNo()));
     /** The base name of the AOF's files. */
     public static final Directive<String> APPEND_FILENAME = add(atStart(
@@ -705,9 +708,20 @@ public final class Config {
         return get(JOIN).isEmpty() ? Form.SINGLE : Form.REPLICATED;
     }
 
-    /** Whether the node saves its keys at save points and when it stops. */
+    /** Whether the node saves a snapshot at save points and when it stops. Only a single server does. */
     public boolean savesKeys() {
-        return !get(SAVE).all().isEmpty();
+        return form() == Form.SINGLE && !get(SAVE).isEmpty();
+    }
+
+    /**
+     * Whether the node writes an AOF. Save points ask for keys on disk, so a sharded node answers them with its AOF:
+     * snapshots of different moments would not tell which node has the newest data of a slot.
+     */
+    public boolean keepsAof() {
+        return get(APPEND_ONLY)
+                || form() == Form.SHARDED
+                        && !get(COMMIT_MODE).equals("raft")
+                        && !get(SAVE).isEmpty();
     }
 
     /** The current value as CONFIG GET shows it. */

@@ -17,6 +17,11 @@ public record SavePoints(List<SavePoint> all) {
     static final SavePoints OF_REDIS =
             new SavePoints(List.of(new SavePoint(3600, 1), new SavePoint(300, 100), new SavePoint(60, 10_000)));
 
+    /** Whether the node never saves by itself. */
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
     /** The format of the directive {@code save}: pairs of seconds and changes. */
     static ValueParser<SavePoints> parser() {
         return new ValueParser<>() {

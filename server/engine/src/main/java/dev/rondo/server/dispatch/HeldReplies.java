@@ -210,7 +210,7 @@ final class HeldReplies {
 
     private static boolean isOver(Batch batch, boolean reevaluating, long nowNs) {
         boolean decided = reevaluating ? batch.condition.reevaluate() : batch.condition.decide();
-        return decided && !batch.waitsForOrder() || nowNs - batch.deadlineNs >= 0;
+        return decided && !batch.waitsForOrder() || nowNs - batch.deadlineNs >= 0 && !batch.condition.outlastsTimeout();
     }
 
     /** The replies to one batch of requests from a connection. */

@@ -51,7 +51,7 @@ public final class NodeLifecycle implements AutoCloseable {
         checkFolderVersion(config, hooks);
         StartChecks.run(config);
         BindAddresses addresses = BindAddresses.of(platform.sockets(), config);
-        DataDirectory directory = DataDirectory.open(config.dir());
+        DataDirectory directory = DataDirectory.open(config);
         StartupCleanup rollback = new StartupCleanup();
         rollback.add(directory, StopSequence::release);
         try {

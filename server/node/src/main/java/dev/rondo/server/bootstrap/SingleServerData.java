@@ -38,19 +38,11 @@ record SingleServerData(CoreParts core, ClusterState state) implements RaftFolde
                 && (hasAof(config) || has(config, Config.DB_FILENAME));
     }
 
-    /** Refuses to guess whether the AOF or the snapshot is newer. */
-    static void check(Config config) throws StartException {
-        if (exists(config) && hasAof(config) && !config.get(Config.APPEND_ONLY)) {
-            throw new StartException(folder(config) + " has an AOF; add --appendonly yes to begin the group with its"
-                    + " keys, or move it away");
-        }
-    }
-
     private static Path folder(Config config) {
         return config.dir();
     }
 
-    private static boolean hasAof(Config config) {
+    static boolean hasAof(Config config) {
         return has(config, Config.APPEND_DIR_NAME) || has(config, Config.APPEND_FILENAME);
     }
 
@@ -88,6 +80,7 @@ record SingleServerData(CoreParts core, ClusterState state) implements RaftFolde
         Config config = core.config;
         SnapshotSource source = core.snapshotSource;
         Config single = new Config();
+        single.correct(Config.CLUSTER_ENABLED, false);
         Stream.of(Config.DB_FILENAME, Config.APPEND_DIR_NAME, Config.APPEND_FILENAME)
                 .forEach(name -> single.correct(name, config.get(name)));
         single.correct(Config.LOAD_TRUNCATED_LOG, config.get(Config.LOAD_TRUNCATED_LOG));

@@ -56,7 +56,7 @@ final class StreamShardedNode extends ShardedNode {
     @Override
     public void prepare(ConfiguredUsers users) throws StartException {
         super.prepare(users);
-        if (config.get(Config.APPEND_ONLY)) { // the first report decides how far this node is filled
+        if (config.keepsAof()) { // the first report decides how far this node is filled
             streams.diskCapacity().measureNow(config.dir(), core.databases.memory());
         }
     }
@@ -74,7 +74,6 @@ final class StreamShardedNode extends ShardedNode {
                 .every(
                         DISK_CHECK_MS,
                         () -> streams.diskCapacity()
-                                .measure(
-                                        config.get(Config.APPEND_ONLY) ? config.dir() : null, core.databases.memory()));
+                                .measure(config.keepsAof() ? config.dir() : null, core.databases.memory()));
     }
 }

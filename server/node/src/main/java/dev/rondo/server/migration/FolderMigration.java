@@ -157,7 +157,7 @@ public final class FolderMigration {
         StateFile.read(folder);
         SlotTableFile.load(folder);
         checkPeers(folder.resolve(PEERS));
-        if (config.get(Config.APPEND_ONLY)) {
+        if (config.keepsAof()) {
             AofDirectory.check(folder, config.get(Config.APPEND_DIR_NAME), config.get(Config.APPEND_FILENAME));
         }
     }

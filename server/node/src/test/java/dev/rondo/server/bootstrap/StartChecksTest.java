@@ -26,7 +26,7 @@ class StartChecksTest {
 
     @Test
     void aClusterNodeWithoutALogCannotPromiseToSaveOnASignal() throws Exception {
-        StartChecks.run(config);
+        StartChecks.run(config.set("save", ""));
         Map<String, String> saving = Map.of("shutdown-on-sigterm", "failover save");
 
         String refusal =

@@ -27,7 +27,6 @@ import dev.rondo.server.persistence.aof.file.AofFailure;
 import dev.rondo.server.persistence.aof.file.AofReader;
 import dev.rondo.server.persistence.snapshot.LoadException;
 import dev.rondo.server.persistence.snapshot.LoadedContent;
-import dev.rondo.server.persistence.snapshot.ServedSnapshot;
 import dev.rondo.server.persistence.snapshot.SnapshotLoader;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.persistence.snapshot.SnapshotWriter;
@@ -236,7 +235,7 @@ public final class Storage implements StorageState {
     /** Whether there may be something to load. */
     public boolean hasFiles() {
         return Files.exists(snapshotFile())
-                || config.get(Config.APPEND_ONLY)
+                || config.keepsAof()
                         && (Files.exists(folder.resolve(config.get(Config.APPEND_DIR_NAME)))
                                 || Files.exists(folder.resolve(config.get(Config.APPEND_FILENAME))));
     }
@@ -263,16 +262,14 @@ public final class Storage implements StorageState {
         lostKeys = lost.size();
     }
 
-    /** As the other method, for a cluster node. Loads nothing if {@code appendonly} is {@code no}. */
+    /** As the other method, for a cluster node. It loads only an AOF. */
     public void load(SlotReplay replay, SlotHistory history, long nowMs) throws StartException {
-        if (config.get(Config.APPEND_ONLY)) {
+        if (config.keepsAof()) {
             AofSlotLoader slots = new AofSlotLoader(databases.get(0), history, replay);
             load(slots, nowMs);
             lostKeys = slots.lostKeys();
-        }
-        if (load == null && Files.exists(snapshotFile())) {
-            log.warn(
-                    "A cluster node does not load {}. If the cluster lacks its keys, use rondo import", snapshotFile());
+        } else {
+            log.info("This node keeps its keys only in memory, because it has save \"\" without appendonly yes");
         }
     }
 
@@ -290,12 +287,12 @@ public final class Storage implements StorageState {
 
     private void load(LoadedContent content, long nowMs) throws StartException {
         try {
-            if (!config.get(Config.APPEND_ONLY)) {
+            if (!config.keepsAof()) {
                 loadSnapshotFile(content, nowMs);
             } else if (aof.open()) {
                 loadLog(content, nowMs);
             } else {
-                if (content instanceof PlainContent || !ServedSnapshot.isOfClusterNode(snapshotFile())) {
+                if (content instanceof PlainContent) {
                     loadSnapshotFile(content, nowMs); // Redis would start without keys, and replace the file later
                 }
                 content.end();

@@ -114,7 +114,7 @@ class OldBuildsIT {
         nodes.forEach(node -> assertEquals(0, node.awaitExit(PATIENCE), node::tail));
         killAll();
 
-        start(RondoNodes.commandLine(), "data", "--join --appendonly yes");
+        start(RondoNodes.commandLine(), "data", "--join");
         try (UnifiedJedis redis = connect("--join")) {
             IntStream.range(0, 1000).forEach(i -> assertEquals("value:" + i, redis.get("key:" + i)));
         }
@@ -144,6 +144,10 @@ class OldBuildsIT {
             launch(RondoNodes.commandLine(), "data", place, options).awaitPong();
             awaitCheck(RondoNodes.commandLine());
         }
+        nodes.forEach(ServerProcess::terminate);
+        nodes.forEach(node -> assertEquals(0, node.awaitExit(PATIENCE), node::tail));
+        killAll();
+        start(RondoNodes.commandLine(), "data", options);
         try (UnifiedJedis redis = connect(options)) {
             IntStream.range(0, 100).forEach(i -> assertEquals("3", redis.get("counter:" + i)));
         }

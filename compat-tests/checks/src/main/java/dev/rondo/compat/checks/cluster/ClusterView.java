@@ -151,14 +151,15 @@ public final class ClusterView {
     /** The directives of the first member. All nodes must have the same ones. */
     public Durability durability() {
         try (RespConnection connection = connectLocally(firstMember(), TIMEOUT_MS)) {
-            String aof =
-                    directive(connection, "appendonly").equals("yes") ? directive(connection, "appendfsync") : "off";
+            boolean hasAof = connection.command("INFO", "persistence").asText().contains("aof_enabled:1");
+            String aof = hasAof ? directive(connection, "appendfsync") : "off";
+            long waitS = Long.parseLong(directive(connection, "restart-timeout"));
             return new Durability(
                     Integer.parseInt(directive(connection, "replicas")),
                     Durability.Aof.valueOf(aof.toUpperCase(Locale.ROOT)),
                     directive(connection, "commit-without-replicas").equals("continue"),
                     directive(connection, "lost-slots").equals("reset"),
-                    Duration.ofSeconds(Long.parseLong(directive(connection, "restart-timeout"))));
+                    waitS < 0 ? Duration.ofNanos(Long.MAX_VALUE) : Duration.ofSeconds(waitS));
         }
     }
 

@@ -12,7 +12,7 @@ import java.time.Duration;
  */
 public record Durability(
         int replicas, Aof aof, boolean continuesWithoutReplicas, boolean resetsLostSlots, Duration restartTimeout) {
-    /** {@code appendonly no}, or the value of {@code appendfsync}. */
+    /** No AOF, or the value of {@code appendfsync}. */
     public enum Aof {
         OFF,
         ALWAYS,

@@ -234,11 +234,10 @@ final class ShardedPromise implements Promise {
 
     /** The table in "Data on disk". A disk that is slow or full may lack all writes since then. */
     private long unsyncedSinceNs(Fault fault) {
-        if (durability.aof() == Aof.ALWAYS || fault.effect() != Effect.CRASH && fault.effect() != Effect.DISK) {
+        if (durability.aof() == Aof.ALWAYS || fault.kind() != FaultKind.POWER_CUT && fault.effect() != Effect.DISK) {
             return Fault.NOT_YET;
         }
-        boolean isKill = fault.effect() == Effect.CRASH && fault.kind() != FaultKind.POWER_CUT;
-        long unsyncedNs = isKill ? 0 : durability.aof() == Aof.NO ? NO_FSYNC_NS : EVERYSEC_NS;
+        long unsyncedNs = durability.aof() == Aof.NO ? NO_FSYNC_NS : EVERYSEC_NS;
         return beforeRunningFor(unsyncedNs + lossWindowNs, fault);
     }
 

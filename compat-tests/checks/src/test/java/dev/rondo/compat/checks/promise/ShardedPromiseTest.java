@@ -295,8 +295,7 @@ class ShardedPromiseTest {
         assertFalse(allDie(POWER_CUT, Aof.EVERYSEC).mayLose(0, 0, 97_000));
         assertTrue(allDie(POWER_CUT, Aof.NO).mayLose(0, 0, 70_000));
         assertFalse(allDie(POWER_CUT, Aof.NO).mayLose(0, 0, 60_000));
-        assertTrue(allDie(KILL_ALL, Aof.NO).mayLose(0, 0, 99_990));
-        assertFalse(allDie(KILL_ALL, Aof.NO).mayLose(0, 0, 98_500));
+        assertFalse(allDie(KILL_ALL, Aof.NO).mayLose(0, 0, 99_999));
         assertTrue(allDie(KILL_ALL, Aof.OFF).mayLose(0, 0, 1));
         assertTrue(allDie(STOP, Aof.OFF).mayLose(0, 0, 1));
         assertFalse(allDie(STOP, Aof.EVERYSEC).mayLose(0, 0, 99_990));

@@ -50,6 +50,9 @@ public final class SimulatedCluster implements ClusterUnderTest {
             this.directives.add("commit-mode " + mode);
             this.directives.add(form == Form.SHARDED ? "gateway-port " + GATEWAY_PORT : "replica-port " + REPLICA_PORT);
         }
+        if (form == Form.SHARDED && mode != Mode.RAFT) {
+            this.directives.add("save \"\""); // a run that wants an AOF says so
+        }
         this.directives.addAll(directives);
         IntStream.range(0, nodes).forEach(place -> machines.add(simulation.newMachine()));
         machines.forEach(machine -> configure(machine, machines));

@@ -118,6 +118,8 @@ public final class ClusterAddress {
         if (config.form() == Form.REPLICATED) {
             settings.put(ClusterSettings.SHARDED, config.text(Config.CLUSTER_ENABLED));
             settings.put(ClusterSettings.DATABASES, config.text(Config.DATABASES));
+            settings.putAll(
+                    ClusterSettings.ofGroupMode(config.text(Config.COMMIT_MODE), config.isGiven(Config.COMMIT_MODE)));
             bus = bus.withSecurity(bus.security().unsharded());
         }
         // Nodes that start together become ready at different times, up to about the duration of one start apart.
@@ -127,10 +129,15 @@ public final class ClusterAddress {
                 .withMaxMovingSlots(config.get(Config.REBALANCE_SLOTS))
                 .withLostSlots(
                         config.get(Config.LOST_SLOTS).equals("reset") ? LostSlotPolicy.RESET : LostSlotPolicy.WAIT)
-                .withDiskWait(
-                        config.get(Config.APPEND_ONLY)
-                                ? TimeUnit.SECONDS.toMillis(config.get(Config.RESTART_TIMEOUT))
-                                : 0)
+                .withDiskWait(diskWaitMs())
                 .withOthers(settings);
+    }
+
+    private long diskWaitMs() {
+        int seconds = config.get(Config.RESTART_TIMEOUT);
+        if (!config.keepsAof()) {
+            return 0;
+        }
+        return seconds < 0 ? BusConfig.UNLIMITED : TimeUnit.SECONDS.toMillis(seconds);
     }
 }

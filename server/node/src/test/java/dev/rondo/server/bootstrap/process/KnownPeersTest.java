@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.membership.bus.BusConfig;
+import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,8 +25,8 @@ class KnownPeersTest {
     private DataDirectory directory;
 
     @BeforeEach
-    void open() throws StartException {
-        directory = DataDirectory.open(folder);
+    void open() throws Exception {
+        directory = DataDirectory.open(new Config().set("dir", folder.toString()));
     }
 
     @AfterEach

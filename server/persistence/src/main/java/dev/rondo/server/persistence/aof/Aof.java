@@ -54,7 +54,6 @@ public final class Aof implements AofJournal.Target {
     private volatile boolean isHoldingBack;
 
     private volatile @Nullable AofWriter writer; // null while the AOF is off
-    private volatile boolean mustSync; // whether replies wait for the disk
     private volatile boolean isInUse; // whether a restart would load what the writer writes
     private volatile boolean isOver; // the node stops
 
@@ -88,14 +87,12 @@ public final class Aof implements AofJournal.Target {
     /**
      * Appends the effects of a write. Called under the locks of its slots, so the order of conflicting writes is right.
      * Neither blocks nor fails.
-     *
-     * @return the position that {@link #synced} must reach before the client gets its reply; 0 if it need not wait
      */
-    public long append(Effects effects) {
+    public void append(Effects effects) {
         if (effects.isIncomplete()) {
             requireNewBase();
         }
-        return append(new Written(effects));
+        append(new Written(effects));
     }
 
     /** The effects of a write on a server without a cluster. */
@@ -123,12 +120,12 @@ public final class Aof implements AofJournal.Target {
 
     /** As the other method, for commands in the form of the AOF. */
     @Override
-    public long append(AofUnit unit) {
+    public void append(AofUnit unit) {
         AofWriter present = writer;
         if (present == null) {
-            return 0;
+            return;
         }
-        long position = present.append(unit);
+        present.append(unit);
         if (!isHoldingBack && present.isBehind()) {
             if (present.failure() == null) {
                 balance();
@@ -136,12 +133,6 @@ public final class Aof implements AofJournal.Target {
                 present.discard(new IOException("too many changes have waited for the disk"));
             }
         }
-        return mustSync ? position : 0;
-    }
-
-    /** The position after everything that was appended; 0 if replies need not wait for the disk. */
-    long awaitedPosition() {
-        return mustSync ? position() : 0;
     }
 
     /** The position after everything that was appended; 0 if the AOF is off. */
@@ -236,11 +227,6 @@ public final class Aof implements AofJournal.Target {
         });
     }
 
-    /** Waits until all that was appended is on disk, if replies must wait for that. Returns false if it is not. */
-    boolean confirm() {
-        return !mustSync || flush();
-    }
-
     /** Waits until all that was appended is on disk, whatever the policy. Returns false if it is not. */
     public boolean flush() {
         AofWriter present = writer;
@@ -266,11 +252,10 @@ public final class Aof implements AofJournal.Target {
     public void follow() {
         AofWriter present = writer;
         FsyncPolicy policy = policy();
-        mustSync = policy == FsyncPolicy.ALWAYS;
         if (present != null && present.policy() != policy) {
             present.policy(policy);
         }
-        if (!isOver && config.get(Config.APPEND_ONLY) != (present != null)) {
+        if (!isOver && config.keepsAof() != (present != null)) {
             if (present == null) {
                 rewrites.runInBackground();
             } else {
@@ -292,7 +277,7 @@ public final class Aof implements AofJournal.Target {
         if (isOver || snapshots.present() != null) {
             return;
         }
-        if (config.get(Config.APPEND_ONLY) != isOn()) {
+        if (config.keepsAof() != isOn()) {
             if (rewrites.isScheduled() || rewrites.mayTry()) {
                 follow(); // the AOF could not be started, or its end was ordered during its start
             }
@@ -304,7 +289,8 @@ public final class Aof implements AofJournal.Target {
     // ---- for the rewrites ----
 
     /** The present writer; null while the AOF is off. */
-    @Nullable AofWriter writer() {
+    @Nullable
+    AofWriter writer() {
         return writer;
     }
 
@@ -316,7 +302,6 @@ public final class Aof implements AofJournal.Target {
 
     /** Starts a writer that follows the configuration. */
     AofWriter newWriter(AofFile file) throws IOException {
-        mustSync = policy() == FsyncPolicy.ALWAYS;
         return AofWriter.start(runtime, file, policy(), MAX_UNWRITTEN_BYTES, this::changed);
     }
 
@@ -368,7 +353,7 @@ public final class Aof implements AofJournal.Target {
 
     /** Does nothing if the configuration has changed again meanwhile: the present AOF may be a new one. */
     private synchronized void closeIfOff() {
-        if (!config.get(Config.APPEND_ONLY)) {
+        if (!config.keepsAof()) {
             close();
         }
     }
@@ -396,7 +381,7 @@ public final class Aof implements AofJournal.Target {
 
     /** Whether the AOF is on, or the configuration asks for one that has not begun yet. */
     public boolean isEnabled() {
-        return isOn() || config.get(Config.APPEND_ONLY);
+        return isOn() || config.keepsAof();
     }
 
     /** Whether the AOF lacks some or all keys until it gets a new base file. */
@@ -406,7 +391,7 @@ public final class Aof implements AofJournal.Target {
 
     /** Whether the configuration asks for an AOF that has no base file yet. A restart would not find the keys. */
     public boolean isBeginning() {
-        return config.get(Config.APPEND_ONLY) && !(isInUse && isOn());
+        return config.keepsAof() && !(isInUse && isOn());
     }
 
     /** Whether the first base file could not be written. Then {@link #tick} tries again from time to time. */

@@ -7,14 +7,15 @@ import dev.rondo.server.commit.CommitStats;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.PendingCommit;
 import dev.rondo.server.keyspace.Slot;
+import dev.rondo.server.persistence.aof.file.AofWriter;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds the disk to another commit mode. With {@code appendfsync always}, replies also wait until the effects are on
- * disk in the AOF. A write that changes nothing waits for the earlier effects. Many replies can wait for the same write
- * to the disk. Thread-safe.
+ * Adds the disk to another commit mode. As in Redis, replies wait until the effects are written to the AOF, so that the
+ * end of the process loses none. With {@code appendfsync always}, they also wait for the sync. A write that changes
+ * nothing waits for the earlier effects. Many replies can wait for the same write to the disk. Thread-safe.
  */
 public final class AofCommits implements CommitMode {
     private static final String NOT_ON_DISK =
@@ -57,7 +58,7 @@ public final class AofCommits implements CommitMode {
 
     @Override
     public @Nullable String confirmLibraries() {
-        return log.confirm() ? null : NOT_ON_DISK;
+        return log.flush() ? null : NOT_ON_DISK;
     }
 
     @Override
@@ -83,24 +84,35 @@ public final class AofCommits implements CommitMode {
             }
 
             private void awaitDisk() {
-                long position = log.awaitedPosition();
-                if (position != 0) {
-                    pending.accept(new Sync(log, position));
+                AofWriter writer = log.writer();
+                if (writer != null) {
+                    pending.accept(new Append(writer, writer.appended()));
                 }
             }
         };
     }
 
-    /** Waits until the AOF is on disk up to a position. */
-    private record Sync(Aof log, long position) implements PendingCommit {
+    /** Waits until the AOF has committed a position, or has failed. A slow disk is no failure. */
+    private record Append(AofWriter writer, long position) implements PendingCommit {
+        @Override
+        public PendingCommit request(@Nullable PendingCommit previous) {
+            writer.hurry(position);
+            return this;
+        }
+
         @Override
         public boolean isDecided(boolean reevaluates) {
-            return isConfirmed();
+            return isConfirmed() || writer.isHalted();
         }
 
         @Override
         public boolean isConfirmed() {
-            return log.synced() >= position;
+            return writer.committed() >= position;
+        }
+
+        @Override
+        public boolean hasOwnTimeout() {
+            return true;
         }
 
         @Override

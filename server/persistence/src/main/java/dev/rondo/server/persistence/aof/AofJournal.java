@@ -41,8 +41,8 @@ public final class AofJournal implements Journal, BaseListener {
         /** Whether the AOF is on. If not, nothing is appended. */
         boolean isOn();
 
-        /** Appends a unit, and returns the position that replies must wait for; 0 if they need not wait. */
-        long append(AofUnit unit);
+        /** Appends a unit. Neither blocks nor fails. */
+        void append(AofUnit unit);
 
         /**
          * Called when nobody knows what a fault has changed. The AOF gets a new base file soon.

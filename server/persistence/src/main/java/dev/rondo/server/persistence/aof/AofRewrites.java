@@ -311,7 +311,7 @@ public final class AofRewrites {
 
     /** Whether a rewrite waits for the end of a snapshot. */
     public boolean isScheduled() {
-        return isScheduled && config.get(Config.APPEND_ONLY);
+        return isScheduled && config.keepsAof();
     }
 
     /** Duration of the last rewrite in seconds; -1 if there was none. */

@@ -1,8 +1,11 @@
 package dev.rondo.server.persistence.aof;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
+import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
@@ -13,12 +16,13 @@ import dev.rondo.server.persistence.aof.file.AofCommand;
 import dev.rondo.server.persistence.snapshot.SnapshotSource;
 import dev.rondo.server.resp.Ascii;
 import dev.rondo.server.types.BuiltIns;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the log of a server without a cluster tells the clients' replies. */
 public class AofCommitsTest {
@@ -71,17 +75,28 @@ public class AofCommitsTest {
     Path folder;
 
     @ParameterizedTest
-    @CsvSource({"always, true", "everysec, false", "no, false"})
-    void repliesWaitForTheDiskFromTheFirstWriteOn(String policy, boolean isWaiting) throws Exception {
+    @ValueSource(strings = {"always", "everysec", "no"})
+    void aWriteIsInTheFileWhenItsReplyMayLeave(String policy) throws Exception {
         Config config = new Config().set("appendonly", "yes").set("appendfsync", policy);
-        for (String start : List.of("without a log", "with a log")) {
+        for (String key : List.of("in a new log", "in a loaded log")) {
             Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
             Storage storage = new Storage(config, folder, databases, NO_SCRIPTS, isBehind -> {});
             storage.load(NOTHING, 1);
+            CommitLedger ledger = new CommitLedger(storage.commits(new WaitingCommitsTest.Replicas()));
             Effects effects = new Effects();
             effects.begin(databases.get(0).slot(0));
-            effects.add(new byte[][] {Ascii.bytes("INCR"), Ascii.bytes("key")});
-            assertEquals(isWaiting, storage.aof().append(effects) > 0, start);
+            effects.add(new byte[][] {Ascii.bytes("INCR"), Ascii.bytes(key)});
+
+            storage.aof().append(effects);
+            ledger.commit(effects, 1);
+            Condition condition = ledger.take();
+            while (!condition.decide()) {
+                Thread.yield();
+            }
+
+            Path file = folder.resolve("appendonlydir/appendonly.aof.1.incr.aof");
+            assertTrue(Ascii.string(Files.readAllBytes(file)).contains(key), key);
+            assertNull(condition.error(0, 1));
             storage.close();
         }
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Replies that wait for the disk and, for some commits, also for replicas. */
 class WaitingCommitsTest {
     /** A commit mode that waits only for commands named WAIT. Knows which of them have failed. */
-    private static final class Replicas implements CommitMode {
+    static final class Replicas implements CommitMode {
         private final Set<String> failed = new TreeSet<>();
 
         @Override
@@ -86,7 +86,8 @@ class WaitingCommitsTest {
     private final Replicas replicas = new Replicas();
 
     private Aof log(String appendOnly) throws Exception {
-        Config config = new Config().set("appendonly", appendOnly).set("appendfsync", "always");
+        Config config =
+                new Config().set("save", "").set("appendonly", appendOnly).set("appendfsync", "always");
         SnapshotWriter snapshots = new SnapshotWriter(config, databases, AofCommitsTest.NO_SCRIPTS);
         Aof log = new Aof(NodeRuntime.system(), config, folder, snapshots, isBehind -> {});
         if (appendOnly.equals("yes")) {

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** What an operator does at the machines of a cluster. */
-final class Operator {
+public final class Operator {
     private Operator() {}
 
     /** A file on the disk of a machine. A relative name begins in the folder of the node. */
@@ -21,7 +21,7 @@ final class Operator {
     }
 
     /** Kills those of the nodes that run, starts them all, and waits until they serve. */
-    static void restart(Cluster cluster, Machine... nodes) {
+    public static void restart(Cluster cluster, Machine... nodes) {
         Stream.of(nodes).forEach(Machine::kill);
         Stream.of(nodes).forEach(Machine::start);
         cluster.eventually(() -> Stream.of(nodes).allMatch(node -> node.hasStarted() || !node.isAlive()));
@@ -29,7 +29,7 @@ final class Operator {
     }
 
     /** Starts a node that must fail to start, and returns its reason. */
-    static String refusalOf(Cluster cluster, Machine node) {
+    public static String refusalOf(Cluster cluster, Machine node) {
         node.start();
         cluster.eventually(() -> node.hasStarted() || !node.isAlive());
         assertFalse(node.isAlive(), "the node has started");

@@ -76,12 +76,7 @@ public final class AofDirectory {
      * @throws IOException if a file is missing or damaged. A torn end is no damage
      */
     public static void check(Path dataFolder, String folderName, String logName) throws IOException {
-        AofDirectory directory = new AofDirectory(dataFolder.resolve(folderName), logName);
-        if (!Files.isDirectory(directory.folder)) {
-            return;
-        }
-        directory.load();
-        directory.checkFiles();
+        AofDirectory directory = inspect(dataFolder, folderName, logName);
         Path base = directory.base();
         if (base != null && base.toString().endsWith(".rdb")) {
             try (InputStream in = Files.newInputStream(base)) {
@@ -90,7 +85,22 @@ public final class AofDirectory {
                 throw new CorruptAofException(base + " is damaged: " + e.getMessage());
             }
         }
-        directory.readIncrements(_ -> {}, AofReader::inspect);
+        directory.inspectIncrements(_ -> {});
+    }
+
+    /** Reads the manifest for a caller that changes nothing. A missing folder is an AOF without files. */
+    public static AofDirectory inspect(Path dataFolder, String folderName, String logName) throws IOException {
+        AofDirectory directory = new AofDirectory(dataFolder.resolve(folderName), logName);
+        if (Files.isDirectory(directory.folder)) {
+            directory.load();
+            directory.checkFiles();
+        }
+        return directory;
+    }
+
+    /** Like {@link #readIncrements(AofReader.Consumer)}, without any write to the disk. */
+    public void inspectIncrements(AofReader.Consumer consumer) throws IOException {
+        readIncrements(consumer, AofReader::inspect);
     }
 
     private static AofDirectory open(Path dataFolder, String folderName, String logName, boolean takesOver)

@@ -64,10 +64,11 @@ public final class AofWriter implements AutoCloseable {
     private boolean isCalled; // whether the thread must not wait now
     private long coveredByBase;
     private long flushUpTo;
+    private long hurriedUpTo; // the thread has taken these commands, or is called to take them
     private @Nullable CountDownLatch nextStep; // null unless a caller of flush waits
     private boolean isClosing;
-    private boolean isEnded;
-    private boolean isComplete; // whether everything was on disk at the end
+    private volatile boolean isEnded;
+    private volatile boolean isComplete; // whether everything was on disk at the end
 
     private final BlockWriter out; // confined to the writer thread like the following fields, except for its stats
     private final Deque<Block> unwritten = new ArrayDeque<>();
@@ -262,6 +263,32 @@ public final class AofWriter implements AutoCloseable {
         return out.written();
     }
 
+    /**
+     * The position up to which writes may be acknowledged. With {@link FsyncPolicy#ALWAYS}, they survive a power
+     * failure. Otherwise they survive the end of the process.
+     */
+    public long committed() {
+        if (isComplete) {
+            return Long.MAX_VALUE; // the AOF is off, so later writes need not wait
+        }
+        return policy == FsyncPolicy.ALWAYS ? out.synced() : out.kept();
+    }
+
+    /** Whether {@link #committed} will not grow soon, because the AOF has failed or is closed. */
+    public boolean isHalted() {
+        return isEnded || failure() != null;
+    }
+
+    /** Writes up to this position without gathering more commands, because a reply waits. Does not block. */
+    public void hurry(long position) {
+        synchronized (lock) {
+            if (position > hurriedUpTo) {
+                hurriedUpTo = appended;
+                call();
+            }
+        }
+    }
+
     /** The position up to which everything survives a power failure. */
     public long synced() {
         return out.synced();
@@ -390,7 +417,7 @@ public final class AofWriter implements AutoCloseable {
         }
         if (isLast) {
             // There may be a change of the file left.
-            Guard.run(log, "The append-only file can't be closed", () -> out.close(isComplete() && writeAll() == null));
+            Guard.run(log, "The append-only file can't be closed", () -> out.close(isComplete && writeAll() == null));
             return Agent.END;
         }
         work();
@@ -406,7 +433,7 @@ public final class AofWriter implements AutoCloseable {
         retryAtNs = nowNs + periodNs;
         out.takeSync(false);
         if (mustForce()) {
-            if (policy == FsyncPolicy.EVERYSEC && !isFlushing) {
+            if (policy != FsyncPolicy.ALWAYS && out.hasUnsynced()) { // replies wait only for the next write
                 out.beginForce(this::syncEnded);
             } else {
                 out.force();
@@ -420,12 +447,6 @@ public final class AofWriter implements AutoCloseable {
     private void syncEnded() {
         synchronized (lock) {
             call();
-        }
-    }
-
-    private boolean isComplete() {
-        synchronized (lock) {
-            return isComplete;
         }
     }
 
@@ -478,6 +499,7 @@ public final class AofWriter implements AutoCloseable {
             }
             done.clear();
             covered = coveredByBase;
+            hurriedUpTo = appended;
             isFlushing = flushUpTo > out.synced();
             if (!current.isIdle()) {
                 endBlock();

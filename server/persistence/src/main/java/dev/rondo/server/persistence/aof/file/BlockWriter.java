@@ -64,6 +64,7 @@ final class BlockWriter {
     }
 
     private volatile long written;
+    private volatile long kept;
     private volatile long synced;
     private final AtomicLong failures = new AtomicLong();
     private volatile @Nullable AofFailure failure;
@@ -91,13 +92,19 @@ final class BlockWriter {
         return written;
     }
 
+    /** The AOF position up to which everything survives the end of the process. Any thread may call it. */
+    long kept() {
+        return kept;
+    }
+
     /** The AOF position up to which everything is safe on disk. Any thread may call it. */
     long synced() {
         return synced;
     }
 
     /** Any thread may call it. */
-    @Nullable AofFailure failure() {
+    @Nullable
+    AofFailure failure() {
         return failure;
     }
 
@@ -307,6 +314,7 @@ final class BlockWriter {
         }
         failure = loss != null ? loss : writeFailure;
         if (loss == null) {
+            kept = Math.max(written, coveredByBase);
             synced = Math.max(synced, Math.max(forced, coveredByBase));
         }
     }

@@ -1,0 +1,138 @@
+package dev.rondo.compat.simulation.scenario.defaults;
+
+import static dev.rondo.compat.simulation.scenario.Cluster.OK;
+import static dev.rondo.compat.simulation.scenario.Cluster.folderOf;
+import static dev.rondo.compat.simulation.scenario.Cluster.words;
+import static dev.rondo.compat.simulation.scenario.sharded.Operator.refusalOf;
+import static dev.rondo.compat.simulation.scenario.sharded.Operator.restart;
+import static dev.rondo.compat.testkit.resp.Reply.bulk;
+import static dev.rondo.compat.testkit.resp.Reply.integer;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.rondo.compat.checks.cluster.Form;
+import dev.rondo.compat.checks.cluster.Mode;
+import dev.rondo.compat.simulation.cluster.Machine;
+import dev.rondo.compat.simulation.scenario.Cluster;
+import dev.rondo.compat.simulation.scenario.Scenario;
+import dev.rondo.compat.testkit.resp.Reply;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A node never starts empty beside a snapshot or an AOF that it does not load. */
+class IgnoredFilesTest {
+    private static final Reply VALUE = bulk("value");
+    private static final String IMPORT = "rondo import dump.rdb --to HOST:PORT";
+
+    @RegisterExtension
+    final Scenario scenario = new Scenario();
+
+    /** The snapshot of a single server that has run these commands. */
+    private byte[] snapshotAfter(String command) throws IOException {
+        Cluster single = scenario.single();
+        assertEquals(OK, single.route(words(command)));
+        single.stop(single.node(0));
+        return Files.readAllBytes(folderOf(single.node(0)).resolve("dump.rdb"));
+    }
+
+    private static Path putSnapshot(Machine node, byte[] snapshot) throws IOException {
+        return Files.write(Files.createDirectories(folderOf(node)).resolve("dump.rdb"), snapshot);
+    }
+
+    private static void assertRefused(Cluster cluster, String remedy) {
+        String refusal = refusalOf(cluster, cluster.node(0));
+        assertTrue(refusal.contains(remedy), refusal);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE", "SHARDED"})
+    void anAofThatIsOffIsRefusedWithTheOptionThatLoadsIt(Form form) {
+        Cluster cluster = scenario.start(form, Mode.ASYNC, 1, "appendonly yes");
+        Machine node = cluster.node(0);
+        assertEquals(OK, cluster.route(words("SET key value")));
+        node.kill();
+
+        node.configure("appendonly no");
+        assertRefused(
+                cluster,
+                "/data/appendonlydir has data that this node would not load; start it with"
+                        + " --appendonly yes, or move the AOF away to start empty");
+
+        restart(cluster, node.configure("appendonly yes"));
+        assertEquals(VALUE, cluster.route("GET", "key"));
+    }
+
+    @Test
+    void theSingleFileOfAnOldRedisCountsAsAnAof() throws IOException {
+        Cluster cluster = scenario.prepare(Form.SINGLE, Mode.ASYNC, 1);
+        putSnapshot(cluster.node(0), snapshotAfter("FLUSHALL"));
+        Files.writeString(
+                folderOf(cluster.node(0)).resolve("appendonly.aof"), "*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nvalue\r\n");
+
+        assertRefused(cluster, "--appendonly yes");
+    }
+
+    @Test
+    void aSingleServerSaysThatAFolderIsThatOfAShardedNode() {
+        Cluster cluster = scenario.sharded(Mode.ASYNC, 1, "appendonly yes");
+        assertEquals(OK, cluster.route(words("SET key value")));
+        cluster.stop(cluster.node(0));
+
+        cluster.node(0).leaveOut("appendonly", "join", "gateway-port").configure("cluster-enabled no");
+
+        assertRefused(cluster, "--cluster-enabled yes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ASYNC, save 3600 1", "ASYNC, save \"\"", "RAFT, save \"\""})
+    void aNewShardedNodeRefusesASnapshotUnlessItIsEmpty(Mode mode, String directive) throws IOException {
+        Cluster cluster = scenario.prepare(Form.SHARDED, mode, 1, directive);
+        putSnapshot(cluster.node(0), snapshotAfter("SET key value"));
+
+        assertRefused(cluster, IMPORT + "; or serve it as a single server, with --cluster-enabled no");
+
+        putSnapshot(cluster.node(0), snapshotAfter("FLUSHALL"));
+        restart(cluster, cluster.node(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SINGLE, remove /data/appendonlydir", "SHARDED, " + IMPORT})
+    void aSnapshotThatIsPutBesideAnEmptyAofIsRefused(Form form, String remedy) throws IOException {
+        Cluster cluster = scenario.start(form, Mode.ASYNC, 1, "appendonly yes");
+        cluster.stop(cluster.node(0));
+
+        putSnapshot(cluster.node(0), snapshotAfter("SET key value"));
+
+        assertRefused(cluster, remedy);
+    }
+
+    /** An empty queue is no reason to stay down after a crash. */
+    @ParameterizedTest
+    @CsvSource({"SINGLE, ASYNC, yes", "SHARDED, ASYNC, yes", "SHARDED, RAFT, no", "REPLICATED, REPLICA, no"})
+    void aLogThatHasDeletedTheKeysOfItsOwnSnapshotIsLoaded(Form form, Mode mode, String appendOnly) {
+        Cluster cluster = scenario.start(form, mode, 1, "appendonly " + appendOnly);
+        assertEquals(OK, cluster.route(words("SET key value")));
+        assertEquals(OK, cluster.route("SAVE"));
+        assertEquals(integer(1), cluster.route("DEL", "key"));
+
+        restart(cluster, cluster.node(0));
+
+        assertTrue(cluster.route("GET", "key").isNil());
+    }
+
+    @Test
+    void aShardedNodeWithoutAnAofRefusesItsOwnSnapshot() {
+        Cluster cluster = scenario.sharded(Mode.ASYNC, 1);
+        assertEquals(OK, cluster.route(words("SET key value")));
+        assertEquals(OK, cluster.route("SAVE"));
+        cluster.stop(cluster.node(0));
+
+        assertRefused(cluster, IMPORT);
+    }
+}

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.http.HttpStatusFamily;
@@ -50,8 +49,11 @@ record S3Object(S3Client client, String bucket, String key) {
             return answer.isThrottlingException()
                     || HttpStatusFamily.of(answer.statusCode()) == HttpStatusFamily.SERVER_ERROR;
         }
-        return failure instanceof SdkException
-                && Stream.<Throwable>iterate(failure, cause -> cause != null, Throwable::getCause)
-                        .anyMatch(IOException.class::isInstance);
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof IOException) {
+                return failure instanceof SdkException; // otherwise, the file of a token can't be read
+            }
+        }
+        return false;
     }
 }

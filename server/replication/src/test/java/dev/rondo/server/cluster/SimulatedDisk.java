@@ -33,7 +33,7 @@ public final class SimulatedDisk implements AofJournal.Target {
     }
 
     @Override
-    public long append(AofUnit unit) {
+    public void append(AofUnit unit) {
         List<AofCommand> commands = new ArrayList<>();
         for (int i = 0; i < unit.size(); i++) {
             commands.add(new AofCommand(units.size(), unit.database(i), unit.command(i), unit.version(i), true));
@@ -42,7 +42,6 @@ public final class SimulatedDisk implements AofJournal.Target {
         SlotAnnotation copy =
                 new SlotAnnotation(note.slot(), note.term(), note.sequence(), note.version(), note.nowMs());
         units.add(new Unit(copy, commands));
-        return 0;
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.rondo.server.consensus;
 import static java.util.Objects.requireNonNull;
 
 import dev.rondo.membership.NodeId;
+import dev.rondo.raft.core.Entry;
 import dev.rondo.raft.core.HardState;
 import dev.rondo.raft.core.MemberId;
 import dev.rondo.raft.core.Members;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The layout of the folder with a node's Raft groups. Reads and writes such a folder while no group runs on it. */
 public record RaftFolder(Path path) {
+    private static final int READ_BYTES = 1 << 16;
     /** Writes the first checkpoint of a group, and returns when it is on disk. */
     @FunctionalInterface
     public interface CheckpointSource {
@@ -42,6 +44,34 @@ public record RaftFolder(Path path) {
     /** Whether the node has ever belonged to a cluster. Before that, the folder has no data. */
     public boolean hasCluster() {
         return Files.exists(path.resolve(ClusterFile.NAME)) || Files.exists(wal());
+    }
+
+    /** Whether the groups have had a write or a checkpoint. A log that can't be read may have one. Changes nothing. */
+    public boolean hasWrites() {
+        try {
+            if (!Folders.listOrEmpty(checkpoints()).isEmpty()) {
+                return true;
+            }
+            WalReader wal = Files.exists(wal()) ? WalReader.open(wal()) : null;
+            if (wal != null) {
+                for (int group : wal.groups().keySet()) {
+                    if (hasCommands(wal, group)) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        } catch (IOException _) {
+            return true;
+        }
+    }
+
+    private static boolean hasCommands(WalReader wal, int group) throws IOException {
+        List<Entry> entries = wal.read(group, 1, READ_BYTES);
+        while (!entries.isEmpty() && entries.stream().noneMatch(each -> each.content() instanceof Entry.Command)) {
+            entries = wal.read(group, entries.getLast().index() + 1, READ_BYTES);
+        }
+        return !entries.isEmpty();
     }
 
     Path wal() {

@@ -6,6 +6,7 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.consensus.GroupScheme;
+import dev.rondo.server.consensus.RaftFolder;
 import dev.rondo.server.persistence.FileContents;
 import dev.rondo.server.persistence.snapshot.ServedSnapshot;
 import java.io.IOException;
@@ -103,24 +104,27 @@ final class FolderChecks {
         if (!snapshotHasData(config)) {
             return;
         }
-        boolean hasRaftLog = GroupScheme.SLOT_RANGES.folderIn(config.dir()).hasCluster();
         boolean isOwn = isOfClusterNode(snapshot(config));
-        if (isOwn && (hasRaftLog || config.keepsAof() && aof != FileContents.MISSING)) {
+        RaftFolder groups = GroupScheme.SLOT_RANGES.folderIn(config.dir());
+        if (isOwn && (groups.hasCluster() || config.keepsAof() && aof != FileContents.MISSING)) {
             return; // the log has all that the snapshot has
         }
-        if (hasRaftLog || aof == FileContents.DATA) {
-            warnOfSnapshot(config);
-            return;
+        if (aof != FileContents.DATA && !groups.hasWrites()) {
+            throw ignoredSnapshot(
+                    config,
+                    "a node of a sharded cluster loads no snapshot",
+                    isOwn ? "" : "; or serve it as a single server, with --cluster-enabled no");
         }
-        throw new StartException(snapshot(config) + " has data, and a node of a sharded cluster loads no snapshot;"
-                + " move the file away, start the cluster, and run: " + importCommand(config)
-                + (isOwn ? "" : "; or serve it as a single server, with --cluster-enabled no"));
+        warnOfSnapshot(config);
     }
 
     /** A new group begins with the files of a single server. It does not guess whether the AOF is the newer one. */
     private static void checkReplicated(Config config) throws StartException {
         if (!SingleServerData.exists(config)) {
             if (snapshotHasData(config)) {
+                if (!GroupScheme.ONE_GROUP.folderIn(config.dir()).hasWrites()) {
+                    throw ignoredSnapshot(config, "only a new group begins with a snapshot", "");
+                }
                 warnOfSnapshot(config);
             }
         } else if (SingleServerData.hasAof(config) && !config.keepsAof()) {
@@ -129,6 +133,11 @@ final class FolderChecks {
         } else {
             checkSingle(config);
         }
+    }
+
+    private static StartException ignoredSnapshot(Config config, String rule, String alternative) {
+        return new StartException(snapshot(config) + " has data, and " + rule
+                + "; move the file away, start the nodes, and run: " + importCommand(config) + alternative);
     }
 
     private static StartException ignoredAof(Config config) {

@@ -58,8 +58,8 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
 
     private static String adviceFor(Path path) {
         if (Files.exists(path.resolve("slot-table"))) {
-            return ". Its mode needs no majority: start the nodes that are left. They serve their data after"
-                    + " restart-timeout, and CONFIG SET lost-slots reset makes the other slots start empty";
+            return ". Its mode needs no majority: start the nodes that are left. After CONFIG SET lost-slots reset,"
+                    + " they serve their data, and the other slots start empty";
         }
         Config defaults = new Config();
         return Stream.of(Config.APPEND_DIR_NAME, Config.DB_FILENAME)

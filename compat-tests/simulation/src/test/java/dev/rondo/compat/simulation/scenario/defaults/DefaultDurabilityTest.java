@@ -133,8 +133,14 @@ class DefaultDurabilityTest {
     void aSlowDiskDelaysAReplyAndAFullOneRefusesIt() {
         Cluster cluster = start(Form.SHARDED, 1, "commit-timeout 50");
         Machine node = cluster.node(0);
-        Runnable speedUp = node.slowDisk(ofMillis(300).toNanos());
-        assertEquals(OK, cluster.route("SET", "key", "slow"));
+        Runnable speedUp = node.slowDisk(ofMillis(900).toNanos());
+        long slowestNs = 0;
+        for (int i = 0; i < 200; i++) { // only some writes are slow
+            long beganNs = cluster.simulation().scheduler().nowNs();
+            assertEquals(OK, cluster.ask(node, "SET", "key", "slow"));
+            slowestNs = Math.max(slowestNs, cluster.simulation().scheduler().nowNs() - beganNs);
+        }
+        assertTrue(slowestNs > ofMillis(100).toNanos(), "no reply has outlasted commit-timeout");
         speedUp.run();
 
         node.fillDisk(0);

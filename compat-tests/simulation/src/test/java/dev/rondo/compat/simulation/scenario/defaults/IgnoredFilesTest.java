@@ -19,6 +19,7 @@ import dev.rondo.compat.testkit.resp.Reply;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -110,6 +111,18 @@ class IgnoredFilesTest {
         putSnapshot(cluster.node(0), snapshotAfter("SET key value"));
 
         assertRefused(cluster, remedy);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REPLICATED", "SHARDED"})
+    void aSnapshotThatIsPutBesideAnEmptyRaftLogIsRefused(Form form) throws IOException {
+        Cluster cluster = scenario.start(form, Mode.RAFT, 3);
+        cluster.sleep(Duration.ofSeconds(70));
+        cluster.stop(cluster.node(0));
+
+        putSnapshot(cluster.node(0), snapshotAfter("SET key value"));
+
+        assertRefused(cluster, IMPORT);
     }
 
     /** An empty queue is no reason to stay down after a crash. */

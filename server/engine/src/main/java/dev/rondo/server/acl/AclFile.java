@@ -50,7 +50,7 @@ public final class AclFile {
         Set<String> names = new HashSet<>();
         StringBuilder mistakes = new StringBuilder();
         int number = 0;
-        for (String line : text.split("\n", -1)) {
+        for (String line : text.lines().toList()) {
             number++;
             String trimmed = trimmed(line, " \t\r\n");
             if (!trimmed.isEmpty() && !trimmed.startsWith("#")) {

@@ -28,6 +28,12 @@ class AclFileTest {
     }
 
     @Test
+    void aCommentEndsAtAnyLineEnd() throws RuleException {
+        List<User> users = AclFile.users("# users\ruser default on >s3cret\r", "users.acl", rules());
+        assertEquals(List.of(true), users.stream().map(User::needsLogin).toList());
+    }
+
+    @Test
     void eachLineIsAUser() throws Exception {
         AclFile file = file("user alice on nopass ~* +@all", "", "  \t", "user bob (+get ~a) +set\r", "user carol  on");
         assertEquals(

@@ -6,14 +6,51 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.rondo.server.bootstrap.TestHooks;
 import dev.rondo.server.command.Errors;
 import dev.rondo.server.datatype.QuarantinedValue;
+import dev.rondo.server.rdb.Crc64;
 import dev.rondo.server.rdb.DumpPayload;
 import dev.rondo.server.resp.Ascii;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What clients can do with a key in quarantine. */
 class QuarantinedKeyTest {
 
     private static final WireClient.Err REFUSED = new WireClient.Err(Errors.QUARANTINED);
+
+    @ParameterizedTest
+    @CsvSource({"no, \"private\"", "yes, (redacted)"})
+    @UnexplainedRepairs.Expected
+    void theLogNamesTheKeyUnlessUserDataIsHidden(String hides, String shown, @TempDir Path folder) throws IOException {
+        String[] directives = {"dir", folder.toString(), "rdbcompression", "no", "hide-user-data-from-log", hides};
+        try (PlainNode node = PlainNode.with(TestHooks.NONE, directives);
+                WireClient client = node.connect()) {
+            client.call("SADD", "private", "member1", "member2");
+            assertEquals("OK", client.call("SAVE"));
+        }
+        Path file = folder.resolve("dump.rdb");
+        byte[] withDuplicate =
+                Ascii.bytes(Ascii.string(Files.readAllBytes(file)).replace("member2", "member1"));
+        int end = withDuplicate.length - Long.BYTES;
+        ByteBuffer.wrap(withDuplicate)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(end, Crc64.update(0, withDuplicate, 0, end));
+        Files.write(file, withDuplicate);
+
+        try (CapturedLog log = new CapturedLog();
+                PlainNode node = PlainNode.with(TestHooks.NONE, directives);
+                WireClient client = node.connect()) {
+            assertEquals("quarantined", client.call("TYPE", "private"));
+            String lines = String.join("\n", log.lines());
+            assertTrue(lines.contains("The key " + shown + " of database 0"), lines);
+        }
+    }
 
     @Test
     void aClientCanOnlyDeleteOrOverwriteAQuarantinedKey() {

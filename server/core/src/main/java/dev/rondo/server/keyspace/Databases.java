@@ -4,10 +4,12 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.datatype.DataTypes;
 import dev.rondo.server.encoding.FilterDefaults;
 import dev.rondo.server.encoding.Limits;
+import dev.rondo.server.resp.Ascii;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
@@ -18,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * StoredKey}. Otherwise each gets its own when it is first selected. Thread-safe.
  */
 public final class Databases {
+    private static final int MAX_LOGGED_BYTES = 1000;
+
     private final AtomicReferenceArray<@Nullable Keyspace> keyspaces;
     private final Slot.Role roleOfNewSlots;
     private final DataTypes types;
@@ -34,6 +38,7 @@ public final class Databases {
     private volatile String source = "";
     private volatile @Nullable LongPredicate isAgreed; // null if the clock of this node decides alone
     private volatile boolean isImporting;
+    private volatile BooleanSupplier hidesKeys = () -> false;
 
     /**
      * Creates database 0.
@@ -85,6 +90,16 @@ public final class Databases {
 
     public void importing(boolean yes) {
         isImporting = yes;
+    }
+
+    /** Keeps the names of keys out of the log while the condition holds (hide-user-data-from-log). */
+    public void hideKeysWhile(BooleanSupplier condition) {
+        hidesKeys = condition;
+    }
+
+    /** The name of a key as the log may show it. */
+    public String forLog(byte[] key) {
+        return hidesKeys.getAsBoolean() ? "(redacted)" : Ascii.quoted(key, MAX_LOGGED_BYTES);
     }
 
     /** Whether expired keys stay, hidden, until a write removes them. */

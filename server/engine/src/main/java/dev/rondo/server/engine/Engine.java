@@ -82,6 +82,7 @@ public final class Engine {
         this.broker = new Broker(otherServers);
         this.housekeeping = new Housekeeping(runtime);
         this.watchdog = new Watchdog(runtime, () -> config.get(Config.NODE_TIMEOUT_MS));
+        databases.hideKeysWhile(() -> config.get(Config.HIDE_USER_DATA));
         databases.tracking().notifier(task -> housekeeping.after(0, task));
         this.heap = new HeapMeter(runtime, databases.memory());
         this.scripts = new Scripts(

@@ -56,6 +56,7 @@ record SingleServerData(CoreParts core, ClusterState state) implements RaftFolde
         SnapshotSource source = core.snapshotSource;
         Databases keys =
                 new Databases(core.runtime, config.get(Config.DATABASES), Slot.Role.PRIMARY, core.databases.types());
+        keys.hideKeysWhile(() -> config.get(Config.HIDE_USER_DATA));
         log.info("Converting the data of this server. All nodes wait for that");
         load(keys);
         if (!source.libraries().isEmpty()) {

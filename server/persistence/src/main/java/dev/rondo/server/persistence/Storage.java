@@ -254,7 +254,7 @@ public final class Storage implements StorageState {
         load(new PlainContent(replay, nowMs), nowMs);
         List<LostKeys.Name> lost = replay.lostKeys();
         for (LostKeys.Name name : lost) {
-            name.report();
+            name.report(databases);
             Effects deletion = new Effects();
             deletion.add(0, new byte[][] {Ascii.bytes("DEL"), name.key().bytes()}, name.database());
             aof.append(deletion);
@@ -265,7 +265,7 @@ public final class Storage implements StorageState {
     /** As the other method, for a cluster node. It loads only an AOF. */
     public void load(SlotReplay replay, SlotHistory history, long nowMs) throws StartException {
         if (config.keepsAof()) {
-            AofSlotLoader slots = new AofSlotLoader(databases.get(0), history, replay);
+            AofSlotLoader slots = new AofSlotLoader(databases.get(0), history, replay, name -> name.report(databases));
             load(slots, nowMs);
             lostKeys = slots.lostKeys();
         } else {

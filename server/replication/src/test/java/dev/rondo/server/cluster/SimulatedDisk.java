@@ -64,7 +64,7 @@ public final class SimulatedDisk implements AofJournal.Target {
 
     /** Fills the empty slots of a node that starts again. */
     public void load(Keyspace keyspace, SlotHistory history) {
-        AofSlotLoader content = new AofSlotLoader(keyspace, history, new Commands());
+        AofSlotLoader content = new AofSlotLoader(keyspace, history, new Commands(), name -> {});
         try {
             for (Unit each : units) {
                 content.note(each.note);

@@ -15,7 +15,6 @@ import dev.rondo.server.replication.protocol.EffectsRecord;
 import dev.rondo.server.replication.protocol.KeyState;
 import dev.rondo.server.replication.stream.RecordReader;
 import dev.rondo.server.replication.stream.RecordWriter;
-import dev.rondo.server.resp.Ascii;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -218,7 +217,7 @@ final class RepairReceiver {
                 } catch (RdbFormatException | RuntimeException e) {
                     logger.error(
                             "The primary's value of {} can't be read",
-                            Ascii.quoted(key.name().bytes()),
+                            databases.forLog(key.name().bytes()),
                             e);
                     wanted.remove(key.name());
                 }

@@ -13,7 +13,6 @@ import dev.rondo.server.keyspace.Slot;
 import dev.rondo.server.keyspace.SlotLocks;
 import dev.rondo.server.keyspace.StoredKey;
 import dev.rondo.server.replication.digest.SlotDigest;
-import dev.rondo.server.resp.Ascii;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -140,7 +139,7 @@ final class Scrub {
         return new LogRecord.Digests(database, slots.get(0).index(), sizes, listing.keys);
     }
 
-    private static final class Listing {
+    private final class Listing {
         private final List<LogRecord.KeyDigest> keys = new ArrayList<>();
         private long hashedBytes;
         private long nameBytes;
@@ -166,14 +165,14 @@ final class Scrub {
     }
 
     /** Without the content, it covers type, length and expiry. Hashing a large value would stall clients. */
-    private static long digestOf(Entry entry, boolean hasContent) {
+    private long digestOf(Entry entry, boolean hasContent) {
         Object value = entry.value();
         long length = value instanceof Value collection ? collection.size() : StringValue.length(value);
         long ofValue = length << Integer.SIZE ^ entry.type().redisName().hashCode();
         try {
             ofValue = hasContent ? SlotDigest.hashOf(value) : ofValue;
         } catch (RuntimeException e) { // the pass must get past this key
-            logger.error("The scrub can't read the key {}", Ascii.quoted(entry.name()), e);
+            logger.error("The scrub can't read the key {}", databases.forLog(entry.name()), e);
         }
         return ofValue * 0x9e3779b97f4a7c15L + entry.expireAtMs();
     }

@@ -76,7 +76,8 @@ final class SuspectKeys {
     /** Notes a key that the scrub has found to differ. */
     void differs(byte[] name) {
         if (names.isEmpty()) {
-            logger.error("A key differs from that of the primary. This node needs a repair of {}", Ascii.quoted(name));
+            logger.error(
+                    "A key differs from that of the primary. This node needs a repair of {}", databases.forLog(name));
         }
         if (mayDiffer(name)) {
             differences.increment();
@@ -128,7 +129,7 @@ final class SuspectKeys {
                     Effects restore = restoreOf(slot, entry);
                     log.append(restore, nowMs);
                     bytes.add(restore.sizeBytes());
-                    announced.add(Ascii.quoted(entry.name()));
+                    announced.add(databases.forLog(entry.name()));
                 }
             });
             rest.remove();

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,12 +35,14 @@ public final class AofSlotLoader implements LoadedContent {
     private final SlotHistory history;
     private final SlotReplay replay;
     private final LostKeys lost;
+    private final Consumer<LostKeys.Name> report;
     private boolean hasFailedEffects; // otherwise, keys are lost only because they were left out
     private final @Nullable String[] terms = new String[KeySlot.SLOTS]; // null if the contents are incomplete
     private @Nullable SlotAnnotation note; // on the next unit
 
-    /** Loads into empty slots. */
-    public AofSlotLoader(Keyspace keyspace, SlotHistory history, SlotReplay replay) {
+    /** Loads into empty slots. {@code report} is told of each key that a failed effect has cost. */
+    public AofSlotLoader(Keyspace keyspace, SlotHistory history, SlotReplay replay, Consumer<LostKeys.Name> report) {
+        this.report = report;
         this.keyspace = keyspace;
         this.history = history;
         this.replay = replay;
@@ -169,7 +172,7 @@ public final class AofSlotLoader implements LoadedContent {
     @Override
     public void end() {
         if (hasFailedEffects) {
-            lost.all().forEach(LostKeys.Name::report);
+            lost.all().forEach(report);
         } else if (!lost.all().isEmpty()) {
             log.warn(
                     "{} keys are not loaded, because the node ended before a rewrite had stored their large values."

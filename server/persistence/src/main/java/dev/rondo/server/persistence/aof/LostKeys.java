@@ -2,8 +2,8 @@ package dev.rondo.server.persistence.aof;
 
 import dev.rondo.server.command.CommandSpec;
 import dev.rondo.server.command.KeyUse;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.keyspace.Key;
-import dev.rondo.server.resp.Ascii;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -24,15 +24,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class LostKeys {
     private static final Logger log = LoggerFactory.getLogger(LostKeys.class);
-    private static final int MAX_SHOWN_BYTES = 1000;
 
     /** A key of a database. */
     public record Name(int database, Key key) {
         /** Names the key in the log. */
-        public void report() {
+        public void report(Databases databases) {
             log.error(
                     "The key {} of database {} is not loaded, because an effect in the append-only log has failed",
-                    Ascii.quoted(key.bytes(), MAX_SHOWN_BYTES),
+                    databases.forLog(key.bytes()),
                     database);
         }
     }

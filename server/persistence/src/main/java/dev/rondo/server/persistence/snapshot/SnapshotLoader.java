@@ -159,7 +159,7 @@ public final class SnapshotLoader implements RdbFileReader.Visitor, AutoCloseabl
         }
         log.error(
                 "The key {} of database {} in {} can't be decoded, and is quarantined. It needs a repair",
-                Ascii.quoted(key.name()),
+                databases.forLog(key.name()),
                 database.number(),
                 file,
                 cause);

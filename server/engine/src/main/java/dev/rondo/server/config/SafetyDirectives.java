@@ -59,9 +59,9 @@ public final class SafetyDirectives {
         }
     }
 
+    /** The default asks for nothing, even if it is given: the settings in a single server's backup have it. */
     private static boolean asksForReplicas(Config config) {
-        int replicas = config.get(Config.REPLICAS);
-        return replicas > 0 && (config.isGiven(Config.REPLICAS) || !hasDefault(config, Config.REPLICAS));
+        return config.get(Config.REPLICAS) > 0 && !hasDefault(config, Config.REPLICAS);
     }
 
     private static boolean hasDefault(Config config, Directive<?> directive) {

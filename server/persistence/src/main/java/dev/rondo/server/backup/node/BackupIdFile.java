@@ -22,7 +22,7 @@ final class BackupIdFile {
         return Files.exists(folder.resolve(NAME));
     }
 
-    /** Reads the id, or creates it. If that fails, the id is for this run only, and no later run deletes its backups. */
+    /** Reads the id, or creates it. If that fails, the id lasts for this run, and no later run deletes its backups. */
     static String open(Path folder, RandomGenerator random) {
         Path file = folder.resolve(NAME);
         String fresh = Long.toHexString(random.nextLong());

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a node can use its {@code backup-target}, long before it needs to.
  *
- * <p>A wrong target keeps only a new node from starting. A missing mount or a revoked key looks like a wrong target too,
- * and must not keep all nodes of a cluster down. {@link BackupSchedule} reports such a fault while the node runs.
+ * <p>A wrong target keeps only a new node from starting. A missing mount or a revoked key looks the same, and must not
+ * keep all nodes of a cluster down. {@link BackupSchedule} reports such a fault while the node runs.
  */
 public final class BackupTarget {
     private static final long TIMEOUT_SECONDS = 5;

@@ -47,6 +47,9 @@ public interface CommitMode {
     /** Adds an action that runs, on any thread, when commits may have been confirmed. It must only schedule work. */
     default void whenProgressed(Runnable action) {}
 
+    /** Called by an event loop at the end of a round in which it has held replies back. Must not block. */
+    default void endRound() {}
+
     /** The largest write, or transaction with writes, that clients may send. Only the bytes of the arguments count. */
     default long maxRequestBytes() {
         return Long.MAX_VALUE;

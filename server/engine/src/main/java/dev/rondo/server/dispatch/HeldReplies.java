@@ -43,6 +43,7 @@ final class HeldReplies {
             int nextCommit,
             @Nullable Read read) {}
 
+    private final CommitMode mode;
     private final CommitLedger ledger;
     private final CommitRules rules;
     private final CommitStats stats;
@@ -57,10 +58,12 @@ final class HeldReplies {
 
     private final AtomicBoolean looking = new AtomicBoolean();
     private boolean alarmed;
+    private boolean isRoundOpen;
     /** Set by the first batch with commits. */
     private volatile @Nullable ScheduledExecutorService loop;
 
     private HeldReplies(CommitMode mode, LongSupplier nanoTime, Consumer<String> errors) {
+        this.mode = mode;
         this.ledger = new CommitLedger(mode);
         this.rules = mode.rules();
         this.stats = mode.stats();
@@ -126,6 +129,7 @@ final class HeldReplies {
         if (!condition.reevaluate() || batch.waitsForOrder()) {
             stats.held.increment();
             waiting.add(batch);
+            endRoundSoon(connection);
             alarm();
             return batch;
         }
@@ -134,6 +138,17 @@ final class HeldReplies {
     }
 
     // ---- waiting ----
+
+    /** An event loop runs its tasks when it has read all its sockets. */
+    private void endRoundSoon(Connection connection) {
+        if (!isRoundOpen) {
+            isRoundOpen = true;
+            connection.loop().execute(() -> {
+                isRoundOpen = false;
+                mode.endRound();
+            });
+        }
+    }
 
     /** Called on any thread when commits may have been confirmed. */
     private void progress() {

@@ -67,6 +67,16 @@ public final class AofCommits implements CommitMode {
         inner.whenProgressed(action);
     }
 
+    /** One write to the file serves all replies of the round. */
+    @Override
+    public void endRound() {
+        AofWriter writer = log.writer();
+        if (writer != null) {
+            writer.hurry();
+        }
+        inner.endRound();
+    }
+
     @Override
     public CommitPath path(Consumer<PendingCommit> pending) {
         CommitPath innerPath = inner.path(pending);
@@ -94,12 +104,6 @@ public final class AofCommits implements CommitMode {
 
     /** Waits until the AOF has committed a position, or has failed. A slow disk is no failure. */
     private record Append(AofWriter writer, long position) implements PendingCommit {
-        @Override
-        public PendingCommit request(@Nullable PendingCommit previous) {
-            writer.hurry(position);
-            return this;
-        }
-
         @Override
         public boolean isDecided(boolean reevaluates) {
             return isConfirmed() || writer.isHalted();

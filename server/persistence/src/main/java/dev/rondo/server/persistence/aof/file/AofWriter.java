@@ -64,7 +64,6 @@ public final class AofWriter implements AutoCloseable {
     private boolean isCalled; // whether the thread must not wait now
     private long coveredByBase;
     private long flushUpTo;
-    private long hurriedUpTo; // the thread has taken these commands, or is called to take them
     private @Nullable CountDownLatch nextStep; // null unless a caller of flush waits
     private boolean isClosing;
     private volatile boolean isEnded;
@@ -279,11 +278,10 @@ public final class AofWriter implements AutoCloseable {
         return isEnded || failure() != null;
     }
 
-    /** Writes up to this position without gathering more commands, because a reply waits. Does not block. */
-    public void hurry(long position) {
+    /** Writes what is appended without gathering more commands, because replies wait. Does not block. */
+    public void hurry() {
         synchronized (lock) {
-            if (position > hurriedUpTo) {
-                hurriedUpTo = appended;
+            if (!current.isIdle()) {
                 call();
             }
         }
@@ -499,7 +497,6 @@ public final class AofWriter implements AutoCloseable {
             }
             done.clear();
             covered = coveredByBase;
-            hurriedUpTo = appended;
             isFlushing = flushUpTo > out.synced();
             if (!current.isIdle()) {
                 endBlock();

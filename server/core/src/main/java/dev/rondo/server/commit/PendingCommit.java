@@ -42,8 +42,7 @@ public interface PendingCommit {
      * @param request all commits of the request, this one included
      * @param withTls whether the client uses TLS, and so must be sent to the port for it
      */
-    @Nullable
-    String error(List<PendingCommit> request, boolean withTls);
+    @Nullable String error(List<PendingCommit> request, boolean withTls);
 
     /** Whether the request has only read, so that its client is sent to another node without a confirmation. */
     default boolean mayRedirect() {

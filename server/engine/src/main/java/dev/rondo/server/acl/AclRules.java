@@ -47,8 +47,7 @@ public final class AclRules {
      * @param mistakes receives the errors
      * @return null if there was an error
      */
-    @Nullable
-    User read(String name, List<byte[]> rules, Mistakes mistakes) {
+    @Nullable User read(String name, List<byte[]> rules, Mistakes mistakes) {
         UserRules reading = newUser(name).rules();
         boolean flawless = true;
         List<byte[]> all;

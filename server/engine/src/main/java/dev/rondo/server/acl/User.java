@@ -181,8 +181,7 @@ public final class User {
      * The channels to which subscribers must be restricted after this user has replaced {@code before}; null if they
      * have lost no permission.
      */
-    @Nullable
-    Set<GlobPattern> channelsLeftAfter(User before) {
+    @Nullable Set<GlobPattern> channelsLeftAfter(User before) {
         Set<GlobPattern> left = new LinkedHashSet<>();
         for (Selector selector : selectors) {
             if (selector.hasAllChannels()) {

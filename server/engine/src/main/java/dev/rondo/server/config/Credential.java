@@ -2,6 +2,7 @@ package dev.rondo.server.config;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.rondo.server.encoding.SeededHash;
 import dev.rondo.server.resp.Ascii;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class Credential {
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(bytes);
+        return SeededHash.of(bytes);
     }
 
     /** Never shows the bytes, so that they can't get into a message by mistake. */

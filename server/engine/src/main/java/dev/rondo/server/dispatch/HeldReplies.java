@@ -111,8 +111,7 @@ final class HeldReplies {
      * Takes the replies of the batch if one of them must wait or has become an error. Otherwise returns null, and the
      * connection sends {@code reply} as it is.
      */
-    @Nullable
-    Hold hold(Connection connection, ReplyWriter reply) {
+    @Nullable Hold hold(Connection connection, ReplyWriter reply) {
         if (ledger.size() == 0) {
             return null;
         }

@@ -176,14 +176,12 @@ final class ForwardedRequest implements Link.ReplyHandler {
         return needsExclusiveLink || isBound;
     }
 
-    @Nullable
-    Member node() {
+    @Nullable Member node() {
         return node;
     }
 
     /** The connection that only this request uses; null if it uses a shared one, or has none yet. */
-    @Nullable
-    Link exclusiveLink() {
+    @Nullable Link exclusiveLink() {
         return link;
     }
 

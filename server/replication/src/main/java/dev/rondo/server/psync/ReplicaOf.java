@@ -49,8 +49,7 @@ public final class ReplicaOf implements AutoCloseable {
         int port();
 
         /** Reads the files for {@code tls-replication}; null without TLS. */
-        @Nullable
-        ClientTls tls() throws IOException;
+        @Nullable ClientTls tls() throws IOException;
     }
 
     private final NodeRuntime runtime;

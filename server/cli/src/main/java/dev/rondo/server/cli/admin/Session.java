@@ -34,8 +34,7 @@ final class Session implements AutoCloseable {
     /**
      * Sends a command to the node that the user has named. After a lost connection, the next command opens a new one.
      */
-    @Nullable
-    Object command(String... words) throws IOException {
+    @Nullable Object command(String... words) throws IOException {
         if (client == null) {
             client = connect(address);
         }

@@ -289,8 +289,7 @@ public final class Aof implements AofJournal.Target {
     // ---- for the rewrites ----
 
     /** The present writer; null while the AOF is off. */
-    @Nullable
-    AofWriter writer() {
+    @Nullable AofWriter writer() {
         return writer;
     }
 

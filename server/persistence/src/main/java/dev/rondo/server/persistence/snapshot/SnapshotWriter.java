@@ -69,8 +69,7 @@ public final class SnapshotWriter {
         volatile @Nullable KeyspaceSnapshot snapshot;
 
         // Both are guarded by the writer.
-        @Nullable
-        Thread thread; // null until the work begins
+        @Nullable Thread thread; // null until the work begins
 
         boolean isInterrupted;
 

@@ -235,8 +235,7 @@ final class SafetyRules {
      * Why a node without a report must not be removed; null if it may. It may have the data of slots that are not
      * served, and a voter needs a successor.
      */
-    @Nullable
-    String removalRefusal(String name, NodeId node) {
+    @Nullable String removalRefusal(String name, NodeId node) {
         return first(gap(), needsQuorum ? shortage(name, Set.of(node)) : null);
     }
 

@@ -103,8 +103,7 @@ final class BlockWriter {
     }
 
     /** Any thread may call it. */
-    @Nullable
-    AofFailure failure() {
+    @Nullable AofFailure failure() {
         return failure;
     }
 

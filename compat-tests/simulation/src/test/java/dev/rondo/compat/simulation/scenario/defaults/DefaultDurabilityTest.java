@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What nodes keep if their configuration says nothing of the disk or the commit mode. */
@@ -234,6 +235,26 @@ class DefaultDurabilityTest {
         assertEquals(OK, cluster.ask(cluster.node(0), words("CONFIG SET lost-slots reset")));
 
         assertAll(cluster, "kept");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SHARDED", "REPLICATED"})
+    void aNodeWithTheFolderOfAnotherClusterChangesNoUser(Form form) {
+        Cluster cluster = start(form, 1);
+        assertEquals(OK, cluster.route(words("ACL SETUSER alice on >secret")));
+        Cluster other = start(form, 1);
+        assertEquals(OK, other.route(words("ACL SETUSER alice on")));
+        assertEquals(integer(1), other.route(words("ACL DELUSER alice")));
+        assertEquals(OK, other.route(words("ACL SETUSER bob on")));
+        Machine stranger = other.node(0);
+        other.stop(stranger);
+
+        stranger.configure("join " + cluster.node(0).busAddress()).start();
+        cluster.sleep(ofSeconds(30));
+
+        assertEquals(
+                List.of("alice", "default"),
+                cluster.ask(cluster.node(0), "ACL", "USERS").asTexts());
     }
 
     @Test

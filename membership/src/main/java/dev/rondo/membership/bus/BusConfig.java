@@ -53,7 +53,7 @@ public record BusConfig(
         int reportTimeoutMs,
         long diskWaitMs) {
 
-    /** The {@code diskWaitMs} with which slots wait as long as the cluster has {@link LostSlotPolicy#WAIT}. */
+    /** The {@code diskWaitMs} with which copies from disk wait as long as {@link LostSlotPolicy#WAIT} holds. */
     public static final long UNLIMITED = -1;
 
     /** Offset of the transport's port from the bus port. */
@@ -195,8 +195,8 @@ public record BusConfig(
                 isStable);
     }
 
-    /** Whether slots wait without a limit for nodes with data on disk, in a cluster with these settings. */
-    boolean outwaitsDisks(ClusterSettings settings) {
+    /** Whether copies from disk wait without a limit for newer ones, in a cluster with these settings. */
+    boolean waitsWithoutLimit(ClusterSettings settings) {
         return diskWaitMs == UNLIMITED && lostSlotsOf(settings) == LostSlotPolicy.WAIT;
     }
 

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,7 +50,7 @@ final class Coordinator {
     /** The same while other nodes are known to be starting and have not joined yet. */
     private static final long BOOTSTRAP_WAIT_NS = 5_000_000_000L;
 
-    /** The wait for disks where {@link BusConfig#UNLIMITED} does not apply: in a new cluster, and for a reset. */
+    /** The wait for disks where {@link BusConfig#UNLIMITED} does not apply, such as in a new cluster. */
     private static final long USUAL_DISK_WAIT_NS = 60_000_000_000L;
     /** Number of report timeouts that a new cluster, or one of a single node, waits for silent members. */
     private static final int SILENT_ROUNDS = 5;
@@ -116,6 +117,7 @@ final class Coordinator {
     private final Set<Identity> refused = new HashSet<>();
     private SlotTable newest;
     private SlotTable shared = SlotTable.NONE; // the newest table of several members
+    private boolean waitsWithoutLimit;
     private boolean isAwaiting; // whether the newest table has slots that wait for their last owners
 
     /**
@@ -291,7 +293,9 @@ final class Coordinator {
                 newest.settings(), admitted.stream().map(SlotReport::settings).toList()));
         admitted.removeIf(report -> isRefusedFor(settings, report, refuse));
         boolean complete = answered.size() == view.size();
-        boolean waitsForDisks = config.outwaitsDisks(settings) || nowNs - viewNs < diskWaitNs;
+        waitsWithoutLimit =
+                config.waitsWithoutLimit(settings) && admitted.stream().anyMatch(Coordinator::hasLoadedCopy);
+        boolean waitsForDisks = waitsWithoutLimit || nowNs - viewNs < diskWaitNs;
         SlotTable plan = plan(admitted, settings, waitsForDisks, nowNs);
         long epoch = epochs.next(viewId, plan, settings.waitsForReplicas() && answered.size() <= 1);
         SlotTable next = plan.numbered(ids.winner() == 0 ? random.nextLong() | 1 : ids.winner(), epoch)
@@ -420,7 +424,7 @@ final class Coordinator {
     /** How long there is nothing to do if no report comes. */
     private long idleNs(boolean complete, long nowNs) {
         long idleNs = complete ? Long.MAX_VALUE : reportTimeoutNs;
-        if (isAwaiting && !config.outwaitsDisks(newest.settings())) {
+        if (isAwaiting && !waitsWithoutLimit) {
             idleNs = Math.min(idleNs, viewNs + diskWaitNs - nowNs);
         }
         if (awaitsStability) {
@@ -441,6 +445,13 @@ final class Coordinator {
                         .allMatch(each -> each.report.slotInventory().primary().isEmpty());
     }
 
+    /** Whether a member has a slot only as it was on its disk. Nobody knows for how long others went on without it. */
+    private static boolean hasLoadedCopy(SlotReport report) {
+        RestoredReplicas restored = report.slotInventory().restored();
+        BitSet inMemory = report.slotInventory().held();
+        return IntStream.range(0, SlotTable.SLOTS).anyMatch(slot -> restored.has(slot) && !inMemory.get(slot));
+    }
+
     private void noteAwaiting(boolean waitsForDisks, SlotTable next) {
         Map<LastOwners, BitSet> lost = next.lost();
         if (waitsForDisks && !isAwaiting && !lost.isEmpty()) {
@@ -448,7 +459,7 @@ final class Coordinator {
                     "{} slots have no primary. They wait for nodes that may have their newest data on disk: {}. {}",
                     slotsOf(lost),
                     away(lost),
-                    config.outwaitsDisks(next.settings())
+                    waitsWithoutLimit
                             ? "If that data is lost for good, CONFIG SET lost-slots reset serves what is left"
                             : "They wait up to " + diskWaitNs / NS_PER_S + " s");
         } else if (isAwaiting && !waitsForDisks) {

@@ -554,6 +554,27 @@ class CoordinatorTest extends CoordinatorFixture {
         return ClusterSettings.NONE.changed(Map.of(ClusterSettings.REPLICAS, value), 10);
     }
 
+    @Test
+    void aCopyFromDiskWaitsWithoutALimitButAnOutdatedReplicaTakesOverAfterAMinute() {
+        SlotTable table = ownedBy(7, 100, b, a);
+        BusConfig config = alone().withDiskWait(BusConfig.UNLIMITED);
+        Coordinator restarted = coordinator(config, table);
+        restarted.lead(1, List.of(Identity.of(a)), 0);
+        answerFromDisk(restarted, a, table);
+        assertNull(published(restarted.step(3_600_000 * MS)).primary(0));
+
+        BitSet none = new BitSet();
+        BitSet all = table.primarySlots(b.id());
+        SlotInventory outdated = SlotInventory.of(none, none, all, none, slot -> 1, SlotMap.all(Identity.of(b)))
+                .withRestored(RestoredReplicas.of(all, slot -> 1, slot -> 1));
+        Coordinator running = coordinator(config, table);
+        running.lead(1, List.of(Identity.of(a)), 0);
+        SlotReport report = new SlotReport(a, table.epoch(), table, outdated, ClusterSettings.NONE, table.clusterId());
+        running.report(Identity.of(a), report, running.round(), ++number, 0);
+        assertNull(published(running.step(59_000 * MS)).primary(0));
+        assertEquals(a, published(running.step(60_000 * MS)).primary(0));
+    }
+
     /** The numbers of the views begin again after a restart, so they do not order these tables. */
     @Test
     void tablesOfANodeThatWaitsDoNotOvertakeThoseOfNodesThatWentOn() {

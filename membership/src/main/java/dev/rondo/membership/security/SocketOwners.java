@@ -45,6 +45,10 @@ public final class SocketOwners {
     private static final long OVERFLOW_UID = 65_534;
 
     private static final String MAP_OF_ALL_USERS = "4294967295";
+
+    /** The kernel writes a table page by page, so a reading can miss a row while other sockets close. */
+    private static final int PROBE_READINGS = 5;
+
     private static final int IPV4_BYTES = 4;
     private static final int IPV6_BYTES = 16;
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -67,7 +71,10 @@ public final class SocketOwners {
     static Optional<SocketOwners> ofThisUser(Path process) throws IOException {
         try (ServerSocket probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Ends listener = Ends.ofListener((InetSocketAddress) probe.getLocalSocketAddress());
-            Long uid = read(process, Set.of(listener), Set.of()).get(listener);
+            Long uid = null;
+            for (int i = 0; i < PROBE_READINGS && uid == null; i++) {
+                uid = read(process, Set.of(listener), Set.of()).get(listener);
+            }
             return uid == null || isAmbiguous(process, uid)
                     ? Optional.empty()
                     : Optional.of(new SocketOwners(process, uid));

@@ -51,8 +51,7 @@ cluster-enabled no
 commit-mode {{ . }}
 {{- end }}
 {{- if not $isRaft }}
-{{- $isLogOff := has (toString (.Values.config).appendonly | lower) (list "false" "no") }}
-{{- if and .Values.persistence.enabled (not $isLogOff) }}
+{{- if .Values.persistence.enabled }}
 appendonly yes
 {{- else }}
 save ""

@@ -151,8 +151,7 @@ class HelmChartIT {
     @CsvSource(delimiter = '|', textBlock = """
             nodes=3                              | commit-mode async, appendonly yes
             persistence.enabled=false            | commit-mode async, save ""
-            config.appendonly=no                 | commit-mode async, save "", appendonly no
-            config.appendonly=false              | commit-mode async, save "", appendonly no
+            config.appendonly=no                 | commit-mode async, appendonly yes, appendonly no
             commitMode=raft                      | commit-mode raft
             sharded=false,commitMode=async       | commit-mode async
             """)

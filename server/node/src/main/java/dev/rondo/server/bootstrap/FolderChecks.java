@@ -2,6 +2,7 @@ package dev.rondo.server.bootstrap;
 
 import dev.rondo.server.bootstrap.directives.ConfiguredCommits;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
+import dev.rondo.server.cluster.table.SlotTableFile;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class FolderChecks {
     private static final Logger log = LoggerFactory.getLogger(FolderChecks.class);
 
-    private static final String SLOT_TABLE = "slot-table";
+    private static final String NOT_IF_SHARDED = "a node of a sharded cluster loads no snapshot";
 
     private FolderChecks() {}
 
@@ -47,7 +48,7 @@ final class FolderChecks {
         Path folder = config.dir();
         Path ofSlots = GroupScheme.SLOT_RANGES.folderIn(folder).path();
         if (config.form() == Form.REPLICATED) {
-            if (Files.exists(ofSlots) || Files.exists(folder.resolve(SLOT_TABLE))) {
+            if (Files.exists(ofSlots) || Files.exists(folder.resolve(SlotTableFile.FILE_NAME))) {
                 throw new StartException(folder + " has the data of a sharded cluster; give this node another folder,"
                         + " and copy the keys with rondo backup and restore");
             }
@@ -85,7 +86,8 @@ final class FolderChecks {
         if (config.keepsAof()) {
             if (aof == FileContents.EMPTY && snapshotHasData(config)) {
                 throw new StartException(snapshot(config) + " has data, but this node would load an empty AOF instead;"
-                        + " to start with the snapshot, remove " + aof(config));
+                        + " to start with the snapshot, remove " + aof(config)
+                        + "; to start empty, move the snapshot away");
             }
         } else if (aof == FileContents.DATA) {
             if (!snapshotHasData(config)) {
@@ -109,13 +111,21 @@ final class FolderChecks {
         if (isOwn && (groups.hasCluster() || config.keepsAof() && aof != FileContents.MISSING)) {
             return; // the log has all that the snapshot has
         }
+        if (isOwn && !config.keepsAof() && !ConfiguredCommits.isRaft(config)) {
+            return; // other nodes may have newer keys; see checkEmptyStart
+        }
         if (aof != FileContents.DATA && !groups.hasWrites()) {
             throw ignoredSnapshot(
-                    config,
-                    "a node of a sharded cluster loads no snapshot",
-                    isOwn ? "" : "; or serve it as a single server, with --cluster-enabled no");
+                    config, NOT_IF_SHARDED, isOwn ? "" : "; or serve it as a single server, with --cluster-enabled no");
         }
         warnOfSnapshot(config);
+    }
+
+    /** For a sharded node without an AOF whose slots have just begun empty, because no other node had their keys. */
+    static void checkEmptyStart(Config config) throws StartException {
+        if (snapshotHasData(config)) {
+            throw ignoredSnapshot(config, NOT_IF_SHARDED, "");
+        }
     }
 
     /** A new group begins with the files of a single server. It does not guess whether the AOF is the newer one. */
@@ -136,12 +146,14 @@ final class FolderChecks {
     }
 
     private static StartException ignoredSnapshot(Config config, String rule, String alternative) {
-        return new StartException(snapshot(config) + " has data, and " + rule
-                + "; move the file away, start the nodes, and run: " + importCommand(config) + alternative);
+        Path snapshot = snapshot(config);
+        Path renamed = snapshot.resolveSibling("import-" + snapshot.getFileName());
+        return new StartException(snapshot + " has data, and " + rule + "; run mv " + snapshot + " " + renamed
+                + ", start the nodes, and run " + importCommand(renamed) + alternative);
     }
 
     private static StartException ignoredAof(Config config) {
-        boolean isOfCluster = Files.exists(config.dir().resolve(SLOT_TABLE));
+        boolean isOfCluster = Files.exists(config.dir().resolve(SlotTableFile.FILE_NAME));
         return new StartException(aof(config) + " has data that this node would not load; start it with "
                 + (isOfCluster && config.form() == Form.SINGLE ? "--cluster-enabled yes" : "--appendonly yes")
                 + ", or move the AOF away to start empty");
@@ -151,11 +163,11 @@ final class FolderChecks {
         log.warn(
                 "{} is not loaded, because this node has a log. If its keys are missing, run: {}",
                 snapshot(config),
-                importCommand(config));
+                importCommand(snapshot(config)));
     }
 
-    private static String importCommand(Config config) {
-        return "rondo import " + config.get(Config.DB_FILENAME) + " --to HOST:PORT";
+    private static String importCommand(Path file) {
+        return "rondo import " + file + " --to HOST:PORT";
     }
 
     private static boolean snapshotHasData(Config config) {

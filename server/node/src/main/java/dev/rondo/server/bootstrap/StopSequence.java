@@ -64,7 +64,7 @@ final class StopSequence {
     private final HeapWatch heapWatch;
     private final Watchdog watchdog;
     private final Departure departure;
-    private final LastSnapshot lastSnapshot;
+    private final SnapshotBeforeStop lastSnapshot;
     // Both are made in advance, while there is memory.
     private final Runnable outOfHeapNotice;
     private final Runnable[] outOfHeapSteps;
@@ -95,7 +95,7 @@ final class StopSequence {
         this.heapWatch = new HeapWatch(runtime, core.databases.memory(), this::stopOutOfHeap);
         this.watchdog = core.engine.watchdog();
         this.departure = new Departure(runtime, this::close);
-        this.lastSnapshot = new LastSnapshot(core);
+        this.lastSnapshot = new SnapshotBeforeStop(core);
         this.outOfHeapNotice = () -> log.error(HeapWatch.SENTENCE);
         this.outOfHeapSteps = steps(0, /* isCrash= */ true).toArray(Runnable[]::new);
     }
@@ -113,7 +113,8 @@ final class StopSequence {
     }
 
     /** Why the node has stopped by itself, as a sentence; null if it has not. */
-    @Nullable String reason() {
+    @Nullable
+    String reason() {
         return stopReason;
     }
 
@@ -178,7 +179,8 @@ final class StopSequence {
         restartRefusal = refusal;
     }
 
-    @Nullable String restartRefusal() {
+    @Nullable
+    String restartRefusal() {
         return restartRefusal.get();
     }
 

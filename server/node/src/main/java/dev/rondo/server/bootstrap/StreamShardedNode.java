@@ -12,8 +12,10 @@ import dev.rondo.server.config.Config;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.engine.ConfiguredUsers;
 import dev.rondo.server.engine.Housekeeping;
+import dev.rondo.server.net.Listener;
+import java.io.IOException;
 
-/** A sharded node in commit mode {@code async} or {@code replica}: streams to the next replicas, and perhaps an AOF. */
+/** A sharded node in commit mode {@code async} or {@code replica}: streams to the next replicas, and an AOF. */
 final class StreamShardedNode extends ShardedNode {
     private static final int DISK_CHECK_MS = 5000;
 
@@ -58,6 +60,14 @@ final class StreamShardedNode extends ShardedNode {
         super.prepare(users);
         if (config.keepsAof()) { // the first report decides how far this node is filled
             streams.diskCapacity().measureNow(config.dir(), core.databases.memory());
+        }
+    }
+
+    @Override
+    public void start(Listener listener) throws StartException, IOException, InterruptedException {
+        super.start(listener);
+        if (!config.keepsAof() && shards.roles().hasBegunSlots()) {
+            FolderChecks.checkEmptyStart(config);
         }
     }
 

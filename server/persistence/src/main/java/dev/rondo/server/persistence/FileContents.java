@@ -15,7 +15,7 @@ public enum FileContents {
     MISSING,
     /** Neither keys nor functions, nor any write. */
     EMPTY,
-    /** Keys, functions or writes. A file that can't be read may have some too. */
+    /** Keys, functions or writes. A file that can't be read, or a rewritten AOF, may stand for some too. */
     DATA;
 
     /** Stops at the first key or function. */
@@ -56,7 +56,7 @@ public enum FileContents {
             if (base == null && directory.increments().isEmpty()) {
                 return ofSnapshot(config.dir().resolve(name), types);
             }
-            if (base != null && ofSnapshot(base, types) == DATA) {
+            if (base != null && (directory.wasRewritten() || ofSnapshot(base, types) == DATA)) {
                 return DATA;
             }
             directory.inspectIncrements(_ -> {

@@ -268,8 +268,8 @@ public final class Storage implements StorageState {
             AofSlotLoader slots = new AofSlotLoader(databases.get(0), history, replay, name -> name.report(databases));
             load(slots, nowMs);
             lostKeys = slots.lostKeys();
-        } else {
-            log.info("This node keeps its keys only in memory, because it has save \"\" without appendonly yes");
+        } else if (config.isGiven(Config.SAVE)) { // not for the temporary folder of an embedded node
+            log.warn("This node keeps its keys only in memory, because it has save \"\" without appendonly yes");
         }
     }
 

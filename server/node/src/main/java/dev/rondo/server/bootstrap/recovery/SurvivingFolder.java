@@ -3,6 +3,7 @@ package dev.rondo.server.bootstrap.recovery;
 import dev.rondo.membership.security.ProtocolVersions;
 import dev.rondo.server.bootstrap.process.DataDirectory;
 import dev.rondo.server.bootstrap.process.NodeIdFile;
+import dev.rondo.server.cluster.table.SlotTableFile;
 import dev.rondo.server.config.Config;
 import dev.rondo.server.config.Form;
 import dev.rondo.server.consensus.GroupScheme;
@@ -57,7 +58,7 @@ record SurvivingFolder(Path path, Form form, RaftFolder.Contents raft, StateDocu
     }
 
     private static String adviceFor(Path path) {
-        if (Files.exists(path.resolve("slot-table"))) {
+        if (Files.exists(path.resolve(SlotTableFile.FILE_NAME))) {
             return ". Its mode needs no majority: start the nodes that are left. After CONFIG SET lost-slots reset,"
                     + " they serve their data, and the other slots start empty";
         }

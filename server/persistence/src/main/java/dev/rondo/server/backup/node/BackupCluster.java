@@ -22,7 +22,7 @@ public interface BackupCluster {
         }
     };
 
-    /** Differs between clusters that were founded apart, and lasts across restarts. Empty for a single server. */
+    /** Differs between clusters that were founded apart, and lasts as long as the data. Empty for a single server. */
     String id();
 
     /** The addresses for clients of the other nodes that this one reaches, and that have keys of their own. */

@@ -228,8 +228,8 @@ public final class Snapshots {
             return;
         }
         if (savedFlushes != databases.flushes()) {
-            startThread(
-                    () -> {}); // as in Redis: after a crash, the keys must not come back; and this save is not counted
+            // As in Redis: after a crash, the keys must not come back. This save is not counted.
+            startThread(() -> {});
             return;
         }
         for (SavePoint point : config.get(Config.SAVE).all()) {

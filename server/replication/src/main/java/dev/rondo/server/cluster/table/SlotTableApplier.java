@@ -65,6 +65,7 @@ public final class SlotTableApplier {
     private final LongSupplier nanoTime;
     private final Consumer<Slot> slotLeft;
     private volatile boolean isStarting;
+    private volatile boolean hasBegunSlots;
     private final SlotStates states;
     /**
      * For each slot, the last table of this node's side of a split. It stays from the end of the split until a table
@@ -264,6 +265,7 @@ public final class SlotTableApplier {
             replication.clear(slot); // at most the beginning of a full sync from a lost source
             replication.promote(slot, next.epoch());
             pendingWork.born++;
+            hasBegunSlots = true;
         } else {
             pendingWork.unserved++;
         }
@@ -385,6 +387,11 @@ public final class SlotTableApplier {
     }
 
     // ---- between tables ----
+
+    /** Whether this node has begun to serve a slot without any keys, as in a new cluster. Any thread may ask. */
+    public boolean hasBegunSlots() {
+        return hasBegunSlots;
+    }
 
     /**
      * A node that starts asks for no replicas. Otherwise slots would be handed over to it, and their clients would be

@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SlotTableFile {
     private static final Logger log = LoggerFactory.getLogger(SlotTableFile.class);
-    private static final String FILE_NAME = "slot-table";
+    /** The name of the file in the data folder. */
+    public static final String FILE_NAME = "slot-table";
 
     private final Path file;
     private SlotTable kept;

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A node never starts empty beside a snapshot or an AOF that it does not load. */
 class IgnoredFilesTest {
     private static final Reply VALUE = bulk("value");
-    private static final String IMPORT = "rondo import dump.rdb --to HOST:PORT";
+    private static final String IMPORT = "run mv /data/dump.rdb /data/import-dump.rdb, start the nodes,"
+            + " and run rondo import /data/import-dump.rdb --to HOST:PORT";
 
     @RegisterExtension
     final Scenario scenario = new Scenario();
@@ -103,7 +104,9 @@ class IgnoredFilesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SINGLE, remove /data/appendonlydir", "SHARDED, " + IMPORT})
+    @CsvSource(
+            delimiter = '|',
+            value = {"SINGLE | remove /data/appendonlydir", "SHARDED | " + IMPORT})
     void aSnapshotThatIsPutBesideAnEmptyAofIsRefused(Form form, String remedy) throws IOException {
         Cluster cluster = scenario.start(form, Mode.ASYNC, 1, "appendonly yes");
         cluster.stop(cluster.node(0));
@@ -140,12 +143,34 @@ class IgnoredFilesTest {
     }
 
     @Test
-    void aShardedNodeWithoutAnAofRefusesItsOwnSnapshot() {
-        Cluster cluster = scenario.sharded(Mode.ASYNC, 1);
+    void soIsAnAofThatWasRewrittenAfterTheDeletion() {
+        Cluster cluster = scenario.single("appendonly yes");
+        Machine node = cluster.node(0);
         assertEquals(OK, cluster.route(words("SET key value")));
         assertEquals(OK, cluster.route("SAVE"));
-        cluster.stop(cluster.node(0));
+        assertEquals(integer(1), cluster.route("DEL", "key"));
+        cluster.route("BGREWRITEAOF");
+        cluster.eventually(() -> cluster.figure(node, "aof_rewrite_in_progress") == 0);
 
+        restart(cluster, node);
+
+        assertTrue(cluster.route("GET", "key").isNil());
+    }
+
+    @Test
+    void aShardedNodeWithoutAnAofRefusesItsOwnSnapshotUnlessOtherNodesHaveTheKeys() {
+        Cluster cluster = scenario.sharded(Mode.ASYNC, 2, "rebalance-slots 16384");
+        Machine node = cluster.node(0);
+        String key = cluster.keyOf("key", node);
+        assertEquals(OK, cluster.route("SET", key, "value"));
+        assertEquals(OK, cluster.ask(node, "SAVE"));
+
+        cluster.stop(node);
+        restart(cluster, node);
+        cluster.awaitWhole();
+        assertEquals(VALUE, cluster.route("GET", key));
+
+        cluster.nodes().forEach(Machine::kill);
         assertRefused(cluster, IMPORT);
     }
 }

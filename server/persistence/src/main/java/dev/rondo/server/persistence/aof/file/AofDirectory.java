@@ -232,6 +232,12 @@ public final class AofDirectory {
         return base == null ? null : path(base);
     }
 
+    /** Whether the base file has replaced an earlier one. */
+    public boolean wasRewritten() {
+        Manifest.Part base = manifest.base();
+        return base != null && base.sequence() > 1;
+    }
+
     /** The files with the commands since the base file, in their order. */
     public List<Path> increments() {
         return manifest.increments().stream().map(this::path).toList();

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The snapshot of a single server that a signal has told to stop. As in Redis, the server does not end without it. */
-record LastSnapshot(CoreParts core) {
-    private static final Logger log = LoggerFactory.getLogger(NodeLifecycle.class);
+record SnapshotBeforeStop(CoreParts core) {
+    private static final Logger log = LoggerFactory.getLogger(SnapshotBeforeStop.class);
 
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(5);
 

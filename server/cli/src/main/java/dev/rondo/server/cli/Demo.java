@@ -2,6 +2,8 @@ package dev.rondo.server.cli;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.rondo.server.bootstrap.process.DataDirectory;
+import dev.rondo.server.bootstrap.process.NodeIdFile;
 import dev.rondo.server.cli.transfer.AofConverter;
 import dev.rondo.server.file.Folders;
 import dev.rondo.server.net.FreePorts;
@@ -109,8 +111,9 @@ public final class Demo {
         long startNs = System.nanoTime();
         Folders.create(directory);
         makeSecret(configuration());
-        for (int port : ports) {
-            start(port, ports);
+        List<Path> folders = folders(directory, ports);
+        for (int i = 0; i < NODES; i++) {
+            start(ports.get(i), ports, folders.get(i));
         }
         if (!awaitReady()) {
             return 1;
@@ -151,6 +154,25 @@ public final class Demo {
         return ports;
     }
 
+    /** A folder is named after the first port of its node. A later demo uses it also if that port is taken. */
+    static List<Path> folders(Path directory, List<Integer> ports) throws IOException {
+        List<Path> named =
+                ports.stream().map(port -> directory.resolve(port.toString())).toList();
+        List<Path> earlier = Folders.listOrEmpty(directory).stream()
+                .filter(each -> Files.exists(each.resolve(NodeIdFile.FILE_NAME)))
+                .sorted()
+                .toList();
+        boolean usesNamed = earlier.size() < NODES || earlier.containsAll(named);
+        List<Path> folders = usesNamed ? named : earlier.subList(0, NODES);
+        for (Path each : folders) {
+            if (DataDirectory.isInUse(each)) {
+                throw new IOException("a node of an earlier demo still runs on " + each
+                        + "; stop it, or start this demo in another folder");
+            }
+        }
+        return folders;
+    }
+
     /** All ports of the node with this client port. */
     private static IntStream portsOf(int port) {
         return IntStream.of(
@@ -178,11 +200,10 @@ public final class Demo {
     }
 
     /** Starts no node after Ctrl-C, since nobody would stop it. */
-    private synchronized void start(int port, List<Integer> ports) throws IOException {
+    private synchronized void start(int port, List<Integer> ports, Path dir) throws IOException {
         if (stopping) {
             return;
         }
-        Path dir = directory.resolve(Integer.toString(port));
         Folders.create(dir);
         File log = dir.resolve("node.log").toFile();
         Process process = AofConverter.server(serverArguments(port, ports, dir))

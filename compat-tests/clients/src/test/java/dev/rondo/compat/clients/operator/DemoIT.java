@@ -35,15 +35,14 @@ class DemoIT {
     @TempDir
     private Path folder;
 
-    private final String freePorts =
-            RondoNodes.freePorts(3).stream().map(String::valueOf).collect(Collectors.joining(","));
-
     private Process demo;
     private List<Integer> ports = List.of();
     private List<Long> pids = List.of();
 
     @BeforeEach
     void startTheDemo() throws IOException {
+        // Each demo gets other ports, as if those of the last one were taken.
+        String freePorts = RondoNodes.freePorts(3).stream().map(String::valueOf).collect(Collectors.joining(","));
         Path output = folder.resolve("demo.log");
         String launcher = RepositoryRoot.find().resolve("rondo").toString();
         // A shell has its background jobs ignore Ctrl-C, and they pass that on.

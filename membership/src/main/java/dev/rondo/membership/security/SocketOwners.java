@@ -90,7 +90,7 @@ public final class SocketOwners {
 
     /** Notes a question about a connection of this process, and does not block. Getting the answer blocks. */
     Supplier<PeerUser> ask(InetSocketAddress local, InetSocketAddress remote) {
-        Question question = new Question(new Ends(remote, local), Ends.ofListener(remote));
+        Question question = new Question(new Ends(/* local= */ remote, /* remote= */ local), Ends.ofListener(remote));
         waiting.add(question);
         return () -> answer(question);
     }

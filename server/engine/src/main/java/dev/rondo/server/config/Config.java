@@ -439,7 +439,7 @@ public final class Config {
      * server, a stop or switch waits so long for running requests.
      */
     public static final Directive<Integer> SHUTDOWN_TIMEOUT = add(live("shutdown-timeout", 10, integer(0, MOST)));
-    /** Options of SHUTDOWN for a stop by SIGTERM: save, nosave, now. The process always ends, as with force. */
+    /** Options of SHUTDOWN for a stop by SIGTERM: save, nosave, now, force. */
     public static final Directive<SignalOptions> SHUTDOWN_ON_SIGTERM =
             add(ofNode("shutdown-on-sigterm", SignalOptions.DEFAULT, SignalOptions.PARSER));
     /** Like shutdown-on-sigterm, for SIGINT (Ctrl-C). */

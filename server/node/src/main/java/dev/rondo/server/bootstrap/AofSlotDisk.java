@@ -23,6 +23,7 @@ record AofSlotDisk(CoreParts core, SlotHistory positions) implements SlotDisk {
     public void load() throws StartException {
         core.storage.load(
                 new LoadedSlots(core.replayer, core.commands(), core.engine.scripts()), positions, core.clock.nowMs());
+        FolderChecks.checkLoadedAof(core.config, core.databases);
         core.config.whenChanged(core.storage::follow);
     }
 

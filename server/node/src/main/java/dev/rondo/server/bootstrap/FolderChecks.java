@@ -8,11 +8,14 @@ import dev.rondo.server.config.Form;
 import dev.rondo.server.config.StartException;
 import dev.rondo.server.consensus.GroupScheme;
 import dev.rondo.server.consensus.RaftFolder;
+import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.persistence.FileContents;
 import dev.rondo.server.persistence.snapshot.ServedSnapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -24,8 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 final class FolderChecks {
     private static final Logger log = LoggerFactory.getLogger(FolderChecks.class);
-
-    private static final String NOT_IF_SHARDED = "a node of a sharded cluster loads no snapshot";
 
     private FolderChecks() {}
 
@@ -85,9 +86,7 @@ final class FolderChecks {
         FileContents aof = FileContents.ofAof(config, AllTypes.TYPES);
         if (config.keepsAof()) {
             if (aof == FileContents.EMPTY && snapshotHasData(config)) {
-                throw new StartException(snapshot(config) + " has data, but this node would load an empty AOF instead;"
-                        + " to start with the snapshot, remove " + aof(config)
-                        + "; to start empty, move the snapshot away");
+                throw emptyAof(config);
             }
         } else if (aof == FileContents.DATA) {
             if (!snapshotHasData(config)) {
@@ -99,44 +98,30 @@ final class FolderChecks {
 
     /** A sharded node loads no snapshot, since a snapshot does not tell which node has the newest data of a slot. */
     private static void checkSharded(Config config) throws StartException {
+        if (ConfiguredCommits.isRaft(config)) {
+            checkBesideRaftLog(config, GroupScheme.SLOT_RANGES.folderIn(config.dir()));
+            return;
+        }
         FileContents aof = FileContents.ofAof(config, AllTypes.TYPES);
+        if (aof == FileContents.DATA && !Files.exists(config.dir().resolve(config.get(Config.APPEND_DIR_NAME)))) {
+            throw new StartException(aof(config) + " has the data of a server without a cluster; serve it with"
+                    + " --cluster-enabled no --appendonly yes, or move it away, start the nodes, and run"
+                    + " rondo import FILE --to HOST:PORT");
+        }
         if (aof == FileContents.DATA && !config.keepsAof()) {
             throw ignoredAof(config);
         }
-        if (!snapshotHasData(config)) {
-            return;
-        }
-        boolean isOwn = isOfClusterNode(snapshot(config));
-        RaftFolder groups = GroupScheme.SLOT_RANGES.folderIn(config.dir());
-        if (isOwn && (groups.hasCluster() || config.keepsAof() && aof != FileContents.MISSING)) {
-            return; // the log has all that the snapshot has
-        }
-        if (isOwn && !config.keepsAof() && !ConfiguredCommits.isRaft(config)) {
-            return; // other nodes may have newer keys; see checkEmptyStart
-        }
-        if (aof != FileContents.DATA && !groups.hasWrites()) {
-            throw ignoredSnapshot(
-                    config, NOT_IF_SHARDED, isOwn ? "" : "; or serve it as a single server, with --cluster-enabled no");
-        }
-        warnOfSnapshot(config);
-    }
-
-    /** For a sharded node without an AOF whose slots have just begun empty, because no other node had their keys. */
-    static void checkEmptyStart(Config config) throws StartException {
-        if (snapshotHasData(config)) {
-            throw ignoredSnapshot(config, NOT_IF_SHARDED, "");
+        // For a snapshot of the node itself, its AOF or the other nodes have newer keys.
+        boolean isFirstAof = config.keepsAof() && aof == FileContents.MISSING;
+        if (aof != FileContents.DATA && snapshotHasData(config) && (isFirstAof || !isOwnSnapshot(config))) {
+            throw ignoredSnapshot(config);
         }
     }
 
     /** A new group begins with the files of a single server. It does not guess whether the AOF is the newer one. */
     private static void checkReplicated(Config config) throws StartException {
         if (!SingleServerData.exists(config)) {
-            if (snapshotHasData(config)) {
-                if (!GroupScheme.ONE_GROUP.folderIn(config.dir()).hasWrites()) {
-                    throw ignoredSnapshot(config, "only a new group begins with a snapshot", "");
-                }
-                warnOfSnapshot(config);
-            }
+            checkBesideRaftLog(config, GroupScheme.ONE_GROUP.folderIn(config.dir()));
         } else if (SingleServerData.hasAof(config) && !config.keepsAof()) {
             throw new StartException(config.dir() + " has an AOF; add --appendonly yes to begin the group with its"
                     + " keys, or move it away");
@@ -145,11 +130,62 @@ final class FolderChecks {
         }
     }
 
-    private static StartException ignoredSnapshot(Config config, String rule, String alternative) {
+    /** The keys of a log are known only after an election. So the files must tell whether it can have those keys. */
+    private static void checkBesideRaftLog(Config config, RaftFolder groups) throws StartException {
+        if (!snapshotHasData(config) || groups.hasCluster() && isOwnSnapshot(config)) {
+            return;
+        }
+        if (isSnapshotNewerThan(groups.path(), config) || !groups.hasWrites()) {
+            throw ignoredSnapshot(config);
+        }
+        warnOfSnapshot(config);
+    }
+
+    /** Called when a node has loaded its AOF. A snapshot from before the last write is no reason to refuse. */
+    static void checkLoadedAof(Config config, Databases loaded) throws StartException {
+        if (!config.keepsAof() || !snapshotHasData(config)) {
+            return;
+        }
+        boolean isEmpty = loaded.existing().stream()
+                .flatMap(keyspace -> keyspace.slots().stream())
+                .allMatch(slot -> slot.size() == 0);
+        if (config.form() == Form.SINGLE) {
+            if (isEmpty && isSnapshotNewerThan(aof(config), config)) {
+                throw emptyAof(config);
+            }
+        } else if (!isOwnSnapshot(config)) {
+            if (isEmpty) {
+                throw ignoredSnapshot(config);
+            }
+            warnOfSnapshot(config);
+        }
+    }
+
+    /** For a sharded node without an AOF whose slots have just begun empty, because no other node had their keys. */
+    static void checkEmptyStart(Config config) throws StartException {
+        if (snapshotHasData(config)) {
+            throw ignoredSnapshot(config);
+        }
+    }
+
+    // ---- sentences ----
+
+    private static StartException emptyAof(Config config) {
+        return new StartException(snapshot(config) + " has data, but this node would load an empty AOF instead;"
+                + " to start with the snapshot, remove " + aof(config) + "; to start empty, move the snapshot away");
+    }
+
+    private static StartException ignoredSnapshot(Config config) throws StartException {
         Path snapshot = snapshot(config);
         Path renamed = snapshot.resolveSibling("import-" + snapshot.getFileName());
-        return new StartException(snapshot + " has data, and " + rule + "; run mv " + snapshot + " " + renamed
-                + ", start the nodes, and run " + importCommand(renamed) + alternative);
+        boolean isSharded = config.form() == Form.SHARDED;
+        boolean isUnused = Files.notExists(config.dir().resolve(NodeIdFile.FILE_NAME));
+        return new StartException(snapshot + " has data, and "
+                + (isSharded ? "a node of a sharded cluster loads no snapshot" : "only a new group begins with one")
+                + "; run mv " + snapshot + " " + renamed + ", start the nodes, and run " + importCommand(renamed)
+                + (isUnused && !isOwnSnapshot(config)
+                        ? "; or serve it as a single server, with --cluster-enabled no"
+                        : ""));
     }
 
     private static StartException ignoredAof(Config config) {
@@ -170,15 +206,32 @@ final class FolderChecks {
         return "rondo import " + file + " --to HOST:PORT";
     }
 
+    // ---- files ----
+
     private static boolean snapshotHasData(Config config) {
         return FileContents.ofSnapshot(snapshot(config), AllTypes.TYPES) == FileContents.DATA;
     }
 
-    private static boolean isOfClusterNode(Path snapshot) throws StartException {
+    private static boolean isOwnSnapshot(Config config) throws StartException {
+        Path snapshot = snapshot(config);
         try {
             return ServedSnapshot.isOfClusterNode(snapshot);
         } catch (IOException e) {
             throw new StartException(snapshot + " can't be read: " + e, e);
+        }
+    }
+
+    private static boolean isSnapshotNewerThan(Path logFolder, Config config) {
+        try (Stream<Path> files = Files.find(logFolder, 2, (_, attributes) -> attributes.isRegularFile())) {
+            FileTime written = Files.getLastModifiedTime(snapshot(config));
+            for (Path each : files.toList()) {
+                if (Files.getLastModifiedTime(each).compareTo(written) >= 0) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException | UncheckedIOException _) {
+            return false; // there is no log, or its node runs and has just deleted a file
         }
     }
 

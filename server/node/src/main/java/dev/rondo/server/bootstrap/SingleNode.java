@@ -72,6 +72,7 @@ final class SingleNode implements NodeForm {
         }
         AofReplayer replayer = new AofReplayer(core.node());
         core.storage.load(replayer, core.clock.nowMs());
+        FolderChecks.checkLoadedAof(core.config, core.databases);
         if (replayer.failed() > 0) {
             log.warn("{} commands of the append-only log have failed", replayer.failed());
         }

@@ -50,7 +50,7 @@ final class DirectivesPage {
         return text
                 + "\n## Fixed\n\nA node refuses other values, and says what to do instead:\n\n"
                 + all(Kind.FIXED, directive -> names(directive) + defaultValue(directive))
-                + "\n## Without effect\n\nA node accepts and ignores these:\n\n"
+                + "\n## Without effect\n\nA node ignores these. It refuses [values that ask for safety](differences.md#configuration):\n\n"
                 + all(Kind.WITHOUT_EFFECT, DirectivesPage::names);
     }
 

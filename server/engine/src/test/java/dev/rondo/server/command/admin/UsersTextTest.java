@@ -44,10 +44,13 @@ class UsersTextTest {
         }
         client.call("EVAL", "return {err=ARGV[1]}", "0", "R\nrole:slave x");
         client.call("EVAL", "return {err=ARGV[1]}", "0", "role:slave\r\n");
-        assertEquals(
-                "# Errorstats\r\nerrorstat_A_B_C:count=1\r\nerrorstat_ERR:count=2\r\nerrorstat_R:count=1\r\n"
-                        + "errorstat_failed:count=1\r\n",
-                text("INFO", "errorstats"));
+        assertEquals("""
+                # Errorstats\r
+                errorstat_A_B_C:count=1\r
+                errorstat_ERR:count=2\r
+                errorstat_R:count=1\r
+                errorstat_failed:count=1\r
+                """, text("INFO", "errorstats"));
     }
 
     @Test

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServedSnapshot implements AutoCloseable {
     /** Marks the file of a cluster node. It follows the label. */
-    private static final String OF_CLUSTER = "rondo-cluster-node";
+    static final String OF_CLUSTER = "rondo-cluster-node";
 
     private static final int MARK_WITHIN_BYTES = 64;
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);

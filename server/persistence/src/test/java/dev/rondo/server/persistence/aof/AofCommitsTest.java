@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.server.commit.CommitLedger;
+import dev.rondo.server.commit.CommitMode;
 import dev.rondo.server.commit.Condition;
 import dev.rondo.server.commit.Effects;
 import dev.rondo.server.commit.SlotHistory;
@@ -19,6 +20,8 @@ import dev.rondo.server.types.BuiltIns;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,7 +85,10 @@ public class AofCommitsTest {
             Databases databases = new Databases(NodeRuntime.system(), 1, Slot.Role.PRIMARY, BuiltIns.TYPES);
             Storage storage = new Storage(config, folder, databases, NO_SCRIPTS, isBehind -> {});
             storage.load(NOTHING, 1);
-            CommitLedger ledger = new CommitLedger(storage.commits(new WaitingCommitsTest.Replicas()));
+            CommitMode commits = storage.commits(new WaitingCommitsTest.Replicas());
+            Semaphore progress = new Semaphore(0);
+            commits.whenProgressed(progress::release);
+            CommitLedger ledger = new CommitLedger(commits);
             Effects effects = new Effects();
             effects.begin(databases.get(0).slot(0));
             effects.add(new byte[][] {Ascii.bytes("INCR"), Ascii.bytes(key)});
@@ -90,8 +96,9 @@ public class AofCommitsTest {
             storage.aof().append(effects);
             ledger.commit(effects, 1);
             Condition condition = ledger.take();
+            commits.endRound();
             while (!condition.decide()) {
-                Thread.yield();
+                assertTrue(progress.tryAcquire(30, TimeUnit.SECONDS));
             }
 
             Path file = folder.resolve("appendonlydir/appendonly.aof.1.incr.aof");

@@ -70,14 +70,16 @@ class IgnoredFilesTest {
         assertEquals(VALUE, cluster.route("GET", "key"));
     }
 
-    @Test
-    void theSingleFileOfAnOldRedisCountsAsAnAof() throws IOException {
-        Cluster cluster = scenario.prepare(Form.SINGLE, Mode.ASYNC, 1);
+    @ParameterizedTest
+    @EnumSource(names = {"SINGLE", "SHARDED"})
+    void theSingleFileOfAnOldRedisIsRefusedAndStaysInItsPlace(Form form) throws IOException {
+        Cluster cluster = scenario.prepare(form, Mode.ASYNC, 1, "save 3600 1");
         putSnapshot(cluster.node(0), snapshotAfter("FLUSHALL"));
         Files.writeString(
                 folderOf(cluster.node(0)).resolve("appendonly.aof"), "*3\r\n$3\r\nSET\r\n$3\r\nkey\r\n$5\r\nvalue\r\n");
 
         assertRefused(cluster, "--appendonly yes");
+        assertTrue(Files.exists(folderOf(cluster.node(0)).resolve("appendonly.aof")));
     }
 
     @Test
@@ -128,6 +130,24 @@ class IgnoredFilesTest {
         assertRefused(cluster, IMPORT);
     }
 
+    @ParameterizedTest
+    @CsvSource({"SINGLE, ASYNC, yes", "SHARDED, ASYNC, yes", "SHARDED, RAFT, no", "REPLICATED, REPLICA, no"})
+    void aSnapshotThatIsPutBesideALogThatHasDeletedItsKeysIsRefused(Form form, Mode mode, String appendOnly)
+            throws IOException {
+        Cluster cluster = scenario.start(form, mode, 1, "appendonly " + appendOnly);
+        assertEquals(OK, cluster.route(words("SET trial 1")));
+        assertEquals(integer(1), cluster.route("DEL", "trial"));
+        cluster.stop(cluster.node(0));
+
+        Path file = putSnapshot(cluster.node(0), snapshotAfter("SET key value"));
+
+        for (int start = 0; start < 2; start++) { // a supervisor tries again
+            assertRefused(cluster, form == Form.SINGLE ? "remove /data/appendonlydir" : IMPORT);
+        }
+        Files.delete(file);
+        restart(cluster, cluster.node(0));
+    }
+
     /** An empty queue is no reason to stay down after a crash. */
     @ParameterizedTest
     @CsvSource({"SINGLE, ASYNC, yes", "SHARDED, ASYNC, yes", "SHARDED, RAFT, no", "REPLICATED, REPLICA, no"})
@@ -143,7 +163,19 @@ class IgnoredFilesTest {
     }
 
     @Test
-    void soIsAnAofThatWasRewrittenAfterTheDeletion() {
+    void aGroupStartsBesideItsOwnSnapshot() {
+        Cluster group = scenario.replicated(Mode.REPLICA, 1);
+        assertEquals(OK, group.route(words("SET key value")));
+        group.sleep(Duration.ofSeconds(2));
+        assertEquals(OK, group.route("SAVE"));
+
+        restart(group, group.node(0));
+
+        assertEquals(VALUE, group.route("GET", "key"));
+    }
+
+    @Test
+    void anAofThatWasRewrittenAfterTheDeletionOfItsKeysIsLoaded() {
         Cluster cluster = scenario.single("appendonly yes");
         Machine node = cluster.node(0);
         assertEquals(OK, cluster.route(words("SET key value")));

@@ -10,6 +10,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -106,7 +107,9 @@ public final class AofReader {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             AofReader reader = new AofReader(file, new AofInput(channel, 0), consumer, mayFollowLoss);
             AofEnd end = reader.readAll();
+            FileTime lastWrite = Files.getLastModifiedTime(file);
             writeAgain(channel, reader.syncedEnd, end.size());
+            keepTime(file, lastWrite);
             return end;
         }
     }
@@ -131,6 +134,15 @@ public final class AofReader {
             at += channel.write(buffer.flip(), at);
         }
         channel.force(false);
+    }
+
+    /** The content is the same, and the time tells whether a snapshot beside the AOF is newer. */
+    private static void keepTime(Path file, FileTime lastWrite) {
+        try {
+            Files.setLastModifiedTime(file, lastWrite);
+        } catch (IOException _) {
+            // Only the owner of a file may set its time, and the AOF is usable without that.
+        }
     }
 
     private AofEnd readAll() throws IOException {

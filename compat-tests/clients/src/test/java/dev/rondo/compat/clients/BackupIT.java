@@ -12,6 +12,7 @@ import dev.rondo.compat.testkit.RondoNodes;
 import dev.rondo.compat.testkit.ServerProcess;
 import dev.rondo.compat.testkit.resp.RespConnection;
 import dev.rondo.server.LocalCluster;
+import dev.rondo.server.config.StartException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -126,11 +127,11 @@ class BackupIT {
                                 .sum());
             }
 
-            try (LocalCluster restarted =
-                            LocalCluster.start(1, "dir " + folder, "dbfilename node.rdb", "appendonly yes");
-                    UnifiedJedis empty = connect(restarted)) {
-                assertEquals(0, empty.dbSize(), "such a file neither stops a cluster node nor is it loaded");
-            }
+            StartException refusal = assertThrows(
+                    StartException.class,
+                    () -> LocalCluster.start(1, "dir " + folder, "dbfilename node.rdb")
+                            .close());
+            assertTrue(refusal.getMessage().contains("rondo import"), "a new node does not start empty beside it");
         }
     }
 

@@ -21,7 +21,7 @@ public final class ProcessInput {
 
     private ProcessInput() {}
 
-    /** @param decoded the arguments of {@code main} */
+    /** The arguments of {@code main}, with a character for each of their bytes. */
     public static List<String> arguments(String[] decoded) throws ConfigException {
         if (Stream.of(decoded).allMatch(ProcessInput::isWhole)) {
             return Stream.of(decoded).map(ProcessInput::encode).toList();

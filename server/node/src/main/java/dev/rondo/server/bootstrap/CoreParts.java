@@ -66,8 +66,13 @@ final class CoreParts {
         this.replayer = new Replayer(databases, this::commands, engine.stats());
         this.feed =
                 new ReplicaFeed(config, databases, this::commands, () -> primacy.term(), () -> primacy.replicationId());
-        this.snapshotSource =
-                new NodeSnapshotSource(engine.scripts(), history, engine.stats(), clock, engine.pauseGate());
+        this.snapshotSource = new NodeSnapshotSource(
+                engine.scripts(),
+                history,
+                engine.stats(),
+                clock,
+                engine.pauseGate(),
+                config.form().hasPeers());
         this.storage = new Storage(config, folder(), databases, snapshotSource, this::holdBack);
     }
 

@@ -18,7 +18,12 @@ import org.jspecify.annotations.Nullable;
  * @param history null without a cluster
  */
 record NodeSnapshotSource(
-        Scripts scripts, @Nullable SlotHistory history, CommandStats stats, Clock clock, PauseGate pauseGate)
+        Scripts scripts,
+        @Nullable SlotHistory history,
+        CommandStats stats,
+        Clock clock,
+        PauseGate pauseGate,
+        boolean hasPeers)
         implements SnapshotSource {
     @Override
     public void pauseRequests(boolean yes) {

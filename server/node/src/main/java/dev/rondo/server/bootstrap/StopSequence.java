@@ -113,8 +113,7 @@ final class StopSequence {
     }
 
     /** Why the node has stopped by itself, as a sentence; null if it has not. */
-    @Nullable
-    String reason() {
+    @Nullable String reason() {
         return stopReason;
     }
 
@@ -179,8 +178,7 @@ final class StopSequence {
         restartRefusal = refusal;
     }
 
-    @Nullable
-    String restartRefusal() {
+    @Nullable String restartRefusal() {
         return restartRefusal.get();
     }
 

@@ -29,4 +29,9 @@ public interface SnapshotSource {
 
     /** Unix time in milliseconds. */
     long nowMs();
+
+    /** Whether the node belongs to a cluster or group. It then marks its snapshots, to know them at its next start. */
+    default boolean hasPeers() {
+        return false;
+    }
 }

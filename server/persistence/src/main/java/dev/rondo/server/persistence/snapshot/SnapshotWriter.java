@@ -6,7 +6,6 @@ import dev.rondo.runtime.NodeRuntime;
 import dev.rondo.runtime.Waits;
 import dev.rondo.server.commit.SlotHistory;
 import dev.rondo.server.config.Config;
-import dev.rondo.server.config.Form;
 import dev.rondo.server.file.FileFormat;
 import dev.rondo.server.keyspace.Databases;
 import dev.rondo.server.metrics.Version;
@@ -70,8 +69,7 @@ public final class SnapshotWriter {
         volatile @Nullable KeyspaceSnapshot snapshot;
 
         // Both are guarded by the writer.
-        @Nullable
-        Thread thread; // null until the work begins
+        @Nullable Thread thread; // null until the work begins
 
         boolean isInterrupted;
 
@@ -232,7 +230,7 @@ public final class SnapshotWriter {
         try (FileChannel channel = create(to)) {
             RdbFileWriter file = new RdbFileWriter(channel);
             FileFormat.SNAPSHOT.writeLabel(file::aux);
-            if (config.form() == Form.REPLICATED) {
+            if (purpose == Purpose.SNAPSHOT && source.hasPeers()) {
                 file.aux(ServedSnapshot.OF_CLUSTER, "1");
             }
             writeFacts(file, atMs);
